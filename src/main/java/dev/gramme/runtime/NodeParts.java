@@ -124,7 +124,7 @@ final class NodeParts {
         plainTraffic = new PlainTraffic(List.of(HostAndPort.parse(http), settings.bind()), certificates);
         background = new SharedBackgroundController(new BackgroundController(settings.backgroundPace()));
 
-        // The planes begin with the ring, the buckets and the access keys that the last run has saved.
+        // The planes begin with the ring, the buckets and the access keys that the last boot has saved.
         persistedTopology = TopologyWriter.load(storage);
         settings.initialMembership().checkReachable(persistedTopology);
         ControlSettings controlSettings = settings.controlSettings();
@@ -222,7 +222,7 @@ final class NodeParts {
                 loadMeters);
     }
 
-    /** The keys that the last run has saved, and those that the operator has put on this machine. */
+    /** The keys that the last boot has saved, and those that the operator has put on this machine. */
     private StoredAccessKeys storedAccessKeys(NewKeyFile newKeys, long bootId) {
         boolean mayLack = persistedTopology == null
                 || PersistedAccessKeys.mayLack(

@@ -38,7 +38,7 @@
  *   <li>For a moment the node still serves new requests, so that clients and load balancers find another node in time.
  *   <li>The node finishes the requests in flight and delivers the hints that it can.
  *   <li>It closes the loops and the bridge, writes everything in memory to the partitions' files, and marks the data
- *       directory as cleanly shut down. Only after a clean shutdown does the next run keep its actors.
+ *       directory as cleanly shut down. Only after a clean shutdown does the next boot keep its actors.
  * </ol>
  */
 @NullMarked

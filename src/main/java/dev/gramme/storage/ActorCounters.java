@@ -36,7 +36,7 @@ final class ActorCounters implements DotSource {
     private final AtomicBoolean reserving = new AtomicBoolean();
     private volatile Counter owner;
     private volatile Counter hint;
-    /** The owner actor of the last run, while {@link #owner} is a provisional one. */
+    /** The owner actor of the last boot, while {@link #owner} is a provisional one. */
     private volatile @Nullable Counter suspended;
 
     private volatile boolean isClosed;
@@ -95,7 +95,7 @@ final class ActorCounters implements DotSource {
     /** @throws StoreBrokenException if the block is used up and the next one can't be reserved now */
     private Dot mint(Counter counter) {
         long next = counter.last.incrementAndGet();
-        Invariants.check(!isClosed, "no dot is minted after the last counters were saved for the next run");
+        Invariants.check(!isClosed, "no dot is minted after the last counters were saved for the next boot");
         while (next > counter.reserved) {
             reserveNow();
         }
@@ -115,7 +115,7 @@ final class ActorCounters implements DotSource {
     }
 
     /**
-     * Sets the last run's actors aside, because the disk may be an image on which their counters have gone back. The
+     * Sets the last boot's actors aside, because the disk may be an image on which their counters have gone back. The
      * provisional actor comes from the hint actor's {@link ActorLine}, which stays in order when the owner's resumes.
      */
     synchronized void suspend() {
@@ -125,7 +125,7 @@ final class ActorCounters implements DotSource {
         owner = provisional;
     }
 
-    /** Ends the provisional actor, if there is one. The last run's actor resumes, or a new one replaces both. */
+    /** Ends the provisional actor, if there is one. The last boot's actor resumes, or a new one replaces both. */
     synchronized void settle(ActorReuse actorReuse) {
         Counter waiting = suspended;
         if (waiting == null) {
@@ -136,7 +136,7 @@ final class ActorCounters implements DotSource {
             renewActor();
             return;
         }
-        // The last run's actor resumes, perhaps with counters skipped. Its raised limit need not be saved now: after a
+        // The last boot's actor resumes, perhaps with counters skipped. Its raised limit need not be saved now: after a
         // crash the node takes new actors anyway, and a clean shutdown saves the counters.
         waiting.reserved += skipped.getAsLong();
         waiting.last.addAndGet(skipped.getAsLong());

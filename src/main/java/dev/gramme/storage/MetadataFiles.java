@@ -32,7 +32,7 @@ final class MetadataFiles {
         this.damageReport = damageReport;
     }
 
-    /** By name, the contents of all files that were saved or loaded in this run. Writing one needs this map's lock. */
+    /** By name, the contents of all files that were saved or loaded in this boot. Writing one needs this map's lock. */
     SortedMap<String, byte[]> contents() {
         return contents;
     }

@@ -93,7 +93,7 @@ public final class NodeStorage implements AutoCloseable {
      */
     public void persist(List<Mutation> mutations, PersistCallback done) {
         LogEntry logEntry = LogEntry.of(mutations);
-        // A delta is safe only if the key still has its base, so this is checked before the log record is applied.
+        // A delta is safe only if the key still has its base, so this is checked before the log entry is applied.
         if (logEntry.hasDeltas()) {
             engine.checkpointer.deltasLogged(logEntry.states().stream()
                     .mapToLong(state -> state.bytes().length)
@@ -305,7 +305,7 @@ public final class NodeStorage implements AutoCloseable {
         return engine.metadataFiles.load("automatic-change", () -> {});
     }
 
-    /** Saves the marks by which rollbacks are detected, as {@link #saveBuckets} saves the buckets' properties. */
+    /** Saves the disk epochs by which rollbacks are detected, as {@link #saveBuckets} saves the buckets' properties. */
     public void saveEpochs(byte[] blob) {
         engine.metadataFiles.save("marks", blob);
     }

@@ -16,17 +16,17 @@
  * <p><b>Design.</b> Each mutation goes into a memtable, as in Bigtable (Chang et al. 2006, 5.3), and into one
  * write-ahead {@code log} for the whole node (Gray and Reuter 1993, chapter 9). There is one MVStore file for each
  * {@code partition}, and one for the hints ({@code hint}). From time to time a {@linkplain Checkpointer checkpoint}
- * flushes the memtables with the most pending changes. Each flush adds a sorted {@code run} to its file, and the
- * {@link dev.gramme.storage.compaction.Compactor} merges these in the background. The checkpoint's <em>mark</em>
+ * flushes the memtables with the most pending changes. Each flush adds an SSTable to the file, and the
+ * {@link dev.gramme.storage.compaction.Compactor} merges these in the background. The <em>checkpoint file</em>
  * ({@link CheckpointFile}) names the valid version of each file. After a crash the node replays the short remainder of
  * the log into memory, and opens partition files only to replay a purge or a
  * {@linkplain dev.gramme.storage.stores.LogReplay delta}. After a clean shutdown the log is empty.
  *
  * <p><b>Example.</b> n1 puts a key of partition 7 into that partition's memtable, appends it to log segment 12, and
  * acknowledges it after the fsync. A checkpoint later begins segment 13, flushes the memtable to
- * {@code partitions/0007.mv}, fsyncs that file, and names its new version in the mark. Only then does it drop segment
- * 12, unless another file still needs it. If the power fails before the mark is written, the new version may be torn,
- * so n1 opens the previous one and replays segment 12.
+ * {@code partitions/0007.mv}, fsyncs that file, and names its new version in the checkpoint file. Only then does it
+ * drop segment 12, unless another file still needs it. If the power fails before the checkpoint file is written, the
+ * new version may be torn, so n1 opens the previous one and replays segment 12.
  *
  * <p><b>A node that may have forgotten some of its own writes takes new actors.</b> A causal context says "all writes
  * of this actor up to this counter". If such a node kept its actor, its next write would cover the forgotten ones too,
@@ -43,8 +43,8 @@
  * down and the queue fills. Refused mutations stay visible, and the next checkpoint stores them: forgetting them could
  * make the node's next dot cover a write that it no longer has.
  *
- * <p><b>Space.</b> The {@link dev.gramme.storage.space.DiskBudget} admits values only while their flush, a copy of the
- * largest file and a reserve still fit. A full node therefore still starts, reads, deletes, shrinks and hands its
+ * <p><b>Space.</b> The {@link dev.gramme.storage.space.DiskBudget} admits values only while their flush, a rewrite of
+ * the largest file and a reserve still fit. A full node therefore still starts, reads, deletes, shrinks and hands its
  * partitions off.
  *
  * <p><b>Files.</b> {@code docs/internals/storage.md} lists the files of a data directory. The small metadata files are
@@ -52,10 +52,11 @@
  * ({@link dev.gramme.storage.directory.DirectoryIdentity#FORMAT}). A node opens directories of its own format and of
  * earlier releases, and refuses newer ones.
  *
- * <p><b>Packages.</b> This package assembles the engine, and none of its subpackages uses it. A write passes through
+ * <p><b>Packages.</b> This package assembles the engine, and none of its subpackages calls it. A write passes through
  * {@code stores} to {@code partition} or {@code hint}, and to the {@code log}. {@code checkpoint}, {@code compaction},
- * {@code space} and {@code scrub} maintain the files in the background. {@code sstable}, {@code file} and {@code
- * directory} define what is on the disk.
+ * {@code space} and {@code scrub} maintain the files in the background. {@code sstable}, {@code file} and
+ * {@code directory} define what is on the disk. They all share the {@code settings}, and the helpers in {@code memory}
+ * and {@code background}.
  */
 @NullMarked
 package dev.gramme.storage;

@@ -14,7 +14,7 @@ public final class PingSchedule {
     static final int MAX_QUIET_TICKS = 60;
 
     /** Older versions close any connection after 15 silent ticks, and all versions one that has carried no batch. */
-    static final int IMPATIENT_QUIET_TICKS = 5;
+    static final int SHORT_TIMEOUT_QUIET_TICKS = 5;
 
     static final int TICKS_WATCHED_AFTER_DELAY = 10;
 
@@ -63,7 +63,7 @@ public final class PingSchedule {
      */
     boolean tick(int quietTicks, boolean hasPeerLongTimeout) {
         tick++;
-        int period = hasPeerLongTimeout ? quietTicks : Math.min(quietTicks, IMPATIENT_QUIET_TICKS);
+        int period = hasPeerLongTimeout ? quietTicks : Math.min(quietTicks, SHORT_TIMEOUT_QUIET_TICKS);
         // A period that keeps changing could skip every multiple.
         boolean hasTurn = tick % period == 0 || tick - pingedTick >= period;
         boolean isDue = hasTurn || frames > quietFrames || tick <= watchedUntilTick;

@@ -6,7 +6,7 @@ package dev.gramme.transport;
  * @param maxFrameBytes the longest frame that is sent or accepted, as JSON text. A longer one ends the connection, and
  *     a message that needs one is undeliverable
  * @param batchBytes a batch is closed when its messages have this many bytes; a longer message travels alone
- * @param maxQueuedBytes for each peer, the most queued bytes of requests and replies about keys. Copies of partitions
+ * @param maxQueuedBytes for each peer, the most queued bytes of requests and replies about keys. Partition transfers
  *     may use half as much in addition, and control messages such as gossip 1 MiB. Messages beyond that are
  *     undeliverable
  * @param maxUnansweredBytes for each connection, the most bytes handed to the socket and that the peer has not

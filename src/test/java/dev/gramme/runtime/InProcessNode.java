@@ -113,7 +113,7 @@ public final class InProcessNode implements LocalNode, ServingNode, AutoCloseabl
 
     @Override
     public RequestCoordinator coordinator() {
-        return new PatientCoordinator(node.parts.loops);
+        return new RetryingCoordinator(node.parts.loops);
     }
 
     @Override

@@ -74,7 +74,7 @@ class ActorCountersTest {
     }
 
     @Test
-    void a_shutdown_before_the_verdict_gives_up_the_suspended_actor() throws IOException {
+    void a_shutdown_before_the_decision_gives_up_the_suspended_actor() throws IOException {
         try (DataDirectory opened = DataDirectory.open(settings(directory), Disk.REAL)) {
             ActorCounters counters = new ActorCounters(opened, Runnable::run, new UnavailableFiles());
             long before = counters.actor();

@@ -71,7 +71,7 @@ class ColdReadsTest {
     }
 
     @Test
-    void a_get_from_a_large_run_reads_only_its_block() {
+    void a_get_from_a_large_sstable_reads_only_its_block() {
         for (int number = 0; number < 300; number++) {
             node.put(ModelledStorage.key(number), node.noise(9_000));
         }
@@ -102,9 +102,9 @@ class ColdReadsTest {
     }
 
     @Test
-    void a_page_reads_only_the_runs_that_have_its_key() throws IOException {
-        for (int run = 0; run < 7; run++) {
-            for (int parent = run; parent < 700; parent += 7) {
+    void a_page_reads_only_the_sstables_that_have_its_key() throws IOException {
+        for (int sstable = 0; sstable < 7; sstable++) {
+            for (int parent = sstable; parent < 700; parent += 7) {
                 node.put(record(parent, "a"), node.noise(200));
                 node.put(record(parent, "b\0\1"), node.noise(200));
             }
@@ -117,7 +117,7 @@ class ColdReadsTest {
     }
 
     @Test
-    void a_run_with_several_filters_hides_no_key() {
+    void an_sstable_with_several_filters_hides_no_key() {
         for (int parent = 0; parent < 4_200; parent++) {
             node.put(record(parent, "a"), node.noise(1));
         }
@@ -127,7 +127,7 @@ class ColdReadsTest {
     }
 
     @Test
-    void a_run_that_only_removes_a_record_is_not_skipped() {
+    void an_sstable_that_only_removes_a_record_is_not_skipped() {
         node.put(record(0, "a"), node.noise(1));
         node.flush();
         node.purge(record(0, "a"));
@@ -149,7 +149,7 @@ class ColdReadsTest {
     }
 
     @Test
-    void a_run_is_searched_only_once_for_a_prefix_that_it_lacks() {
+    void an_sstable_is_searched_only_once_for_a_prefix_that_it_lacks() {
         node.put(ModelledStorage.key(1), node.noise(1));
         node.flush();
         assertThat(keys("key-0", "")).isEmpty();
@@ -205,7 +205,7 @@ class ColdReadsTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1_500, 15_000})
-    void a_search_reads_neither_the_runs_nor_the_slices_in_which_nothing_is_due(int keys) throws IOException {
+    void a_search_reads_neither_the_sstables_nor_the_slices_in_which_nothing_is_due(int keys) throws IOException {
         putExpiring(IntStream.range(2, keys), MUCH_LATER);
         putExpiring(IntStream.of(0), PAST);
         putExpiring(IntStream.of(1), LATER);
@@ -213,7 +213,7 @@ class ColdReadsTest {
 
         node.merge(true, () -> {});
         assertThat(search(ModelledStorage.NOW, 0))
-                .as("the first search of a run")
+                .as("the first search of an SSTable")
                 .isGreaterThan(20L * keys);
         assertThat(search(ModelledStorage.NOW, 0)).isLessThan(60_000);
 
@@ -224,7 +224,7 @@ class ColdReadsTest {
     }
 
     @Test
-    void deadlines_that_newer_runs_have_replaced_are_read_once_and_hide_no_others() {
+    void deadlines_that_newer_sstables_have_replaced_are_read_once_and_hide_no_others() {
         putExpiring(IntStream.range(0, 5_000), PAST);
         putExpiring(IntStream.range(0, 5_000).filter(number -> number % 7 != 0), LATER);
         int[] due = IntStream.range(0, 5_000).filter(number -> number % 7 == 0).toArray();

@@ -73,7 +73,7 @@ class CompactionTest {
         assertEquals(List.of(), storage.status().damage());
     }
 
-    /** Without the copy that the node may be making by itself. */
+    /** Without the rewrite that the node may be making by itself. */
     private long fileBytes() throws IOException {
         long bytes = 0;
         for (Path file : Fixture.files(directory.resolve("partitions"), ".mv")) {
@@ -178,25 +178,25 @@ class CompactionTest {
     }
 
     @Test
-    void a_long_copy_lets_the_small_merge_of_another_file_go_first() throws IOException {
+    void a_long_rewrite_lets_the_small_merge_of_another_file_go_first() throws IOException {
         try (NodeStorage storage = NodeStorage.open(Fixture.segments(settings(directory), 16 << 20, 8 << 20))) {
             Fixture.mergeManually(storage);
             replaceFirst(storage, 8, Fixture.noise(1, 400_000));
             replaceFirst(storage, 8, Fixture.noise(2, 400_000));
-            for (int run = 0; run < MergePolicy.TIER_SSTABLES; run++) {
-                persistNow(storage, set(2 + run * Fixture.PARTITIONS, state(1, "small")));
+            for (int sstable = 0; sstable < MergePolicy.TIER_SSTABLES; sstable++) {
+                persistNow(storage, set(2 + sstable * Fixture.PARTITIONS, state(1, "small")));
                 assertTrue(storage.checkpoint());
             }
             PartitionFiles files = Fixture.partitionFiles(storage);
-            AtomicBoolean isMergedDuringCopy = new AtomicBoolean();
-            files.onChange(() -> isMergedDuringCopy.compareAndSet(
+            AtomicBoolean isMergedDuringRewrite = new AtomicBoolean();
+            files.onChange(() -> isMergedDuringRewrite.compareAndSet(
                     false,
                     Files.exists(directory.resolve("partitions/0001.mv.new"))
                             && files.known().shape(2).sstables() == 1));
 
             Fixture.compact(storage);
 
-            assertTrue(isMergedDuringCopy.get());
+            assertTrue(isMergedDuringRewrite.get());
             assertEquals(state(1, "small"), read(storage, 2));
         }
     }
@@ -335,7 +335,7 @@ class CompactionTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"partitions/0001.mv", "hints.mv"})
-    void a_copy_that_was_not_fsynced_replaces_no_file(String name) throws IOException {
+    void a_rewrite_that_was_not_fsynced_replaces_no_file(String name) throws IOException {
         PowerFailureDisk disk = new PowerFailureDisk(1);
         Path file = directory.resolve(name);
         try (NodeStorage storage = NodeStorage.open(settings(directory), disk)) {

@@ -52,7 +52,7 @@ class CrashTest {
         for (int seed = 1; seed <= SEEDS; seed++) {
             checkpointsSeen += crashAndCheck(seed);
         }
-        assertTrue(checkpointsSeen > 0, "no run reached a checkpoint: this proves less than it should");
+        assertTrue(checkpointsSeen > 0, "no trial reached a checkpoint: this proves less than it should");
     }
 
     private long crashAndCheck(int seed) throws IOException {
@@ -191,7 +191,7 @@ class CrashTest {
         Random random = new Random(11);
         Map<Integer, VersionSet> expected = new TreeMap<>();
         Set<Dot> used = new HashSet<>();
-        for (int run = 0; run < 8; run++) {
+        for (int boot = 0; boot < 8; boot++) {
             NodeStorage storage = NodeStorage.open(settings(directory));
             expected.forEach((number, state) -> assertEquals(state, read(storage, number)));
             List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
@@ -204,7 +204,7 @@ class CrashTest {
                 outcomes.add(persist(storage, set(number, expected.get(number))));
             }
             outcomes.forEach(future -> assertEquals(Outcome.DURABLE, Fixture.await(future)));
-            if (run % 3 == 2) {
+            if (boot % 3 == 2) {
                 storage.close();
             } else {
                 storage.crash();
@@ -236,7 +236,7 @@ class CrashTest {
         FaultyDisk disk = new FaultyDisk();
         NodeStorage storage = NodeStorage.open(settings(directory).withDurability(Durability.INTERVAL, 60_000), disk);
         Fixture.markAllComplete(storage);
-        persistNow(storage, set(1, state(1, "forced")));
+        persistNow(storage, set(1, state(1, "fsynced")));
         assertTrue(storage.checkpoint());
         persistNow(storage, set(2, state(2, "x".repeat(8_000))));
         persistNow(storage, set(3, state(3, "later")));
@@ -248,7 +248,7 @@ class CrashTest {
         Arrays.fill(bytes, 0, 4_096, (byte) 0);
         Files.write(last, bytes);
         try (NodeStorage again = NodeStorage.open(settings(directory))) {
-            assertEquals(state(1, "forced"), read(again, 1));
+            assertEquals(state(1, "fsynced"), read(again, 1));
             assertEquals(List.of(), again.status().damage());
             assertEquals(Set.of(), Fixture.incomplete(again));
         }

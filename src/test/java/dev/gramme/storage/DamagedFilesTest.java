@@ -319,7 +319,7 @@ class DamagedFilesTest {
     }
 
     @Test
-    void a_damaged_record_does_not_take_the_others_with_it() throws IOException {
+    void a_damaged_row_does_not_take_the_others_with_it() throws IOException {
         Path directory = temporary.resolve("salvage");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             for (int i = 0; i < 50; i++) {

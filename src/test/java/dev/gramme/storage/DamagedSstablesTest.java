@@ -40,17 +40,17 @@ class DamagedSstablesTest {
         READER,
         SCRUB,
         MERGE,
-        COPY
+        REWRITE
     }
 
     private static Key key(int number) {
         return number % 2 == 0 ? ModelledStorage.key(number) : ModelledStorage.record(number);
     }
 
-    /** Each run overwrites or purges keys of the older ones. */
+    /** Each SSTable overwrites or purges keys of the older ones. */
     private ModelledStorage filled(int sstables, int valueBytes) {
         ModelledStorage node = new ModelledStorage(directory.resolve("node"), 1, 0);
-        for (int run = 0; run < sstables; run++) {
+        for (int sstable = 0; sstable < sstables; sstable++) {
             for (int number = 0; number < KEYS; number++) {
                 if (node.random.nextInt(5) == 0) {
                     node.purge(key(number));
@@ -141,7 +141,7 @@ class DamagedSstablesTest {
             switch (finder) {
                 case READER -> assertThrows(StoreBrokenException.class, node::scan);
                 case SCRUB -> node.scrub();
-                case MERGE, COPY -> node.merge(finder == Finder.COPY, () -> {});
+                case MERGE, REWRITE -> node.merge(finder == Finder.REWRITE, () -> {});
             }
 
             assertThat(node.storage.status().damage()).hasSize(1);

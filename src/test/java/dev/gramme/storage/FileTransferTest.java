@@ -43,12 +43,12 @@ class FileTransferTest {
     private ModelledStorage source;
     private ModelledStorage receiver;
 
-    /** The source has several runs and a memtable, with records, large values, overwrites and purges. */
+    /** The source has several SSTables and a memtable, with records, large values, overwrites and purges. */
     @BeforeEach
     void fill(@TempDir Path directory) {
         source = new ModelledStorage(directory.resolve("source"), 1, 1 << 20);
         receiver = new ModelledStorage(directory.resolve("receiver"), 2, 1 << 20);
-        for (int run = 0; run < 4; run++) {
+        for (int sstable = 0; sstable < 4; sstable++) {
             source.flush();
             for (int i = 0; i < 100; i++) {
                 int number = 10 + source.random.nextInt(150);
@@ -129,7 +129,7 @@ class FileTransferTest {
     }
 
     @Test
-    void a_copy_is_durable_without_the_log_and_is_written_once() throws IOException {
+    void a_transfer_is_durable_without_the_log_and_is_written_once() throws IOException {
         long logBytes = receiver.storage.status().logBytes();
         FileTransferStore.Incoming transferId = fetch();
 
@@ -144,7 +144,7 @@ class FileTransferTest {
     }
 
     @Test
-    void listings_find_copied_records_where_they_had_found_only_tombstones() throws IOException {
+    void listings_find_transferred_records_where_they_had_found_only_tombstones() throws IOException {
         IntStream.range(500, 550).forEach(number -> receiver.put(ModelledStorage.record(number), Content.delete()));
         receiver.flush();
         receiver.check();
@@ -155,7 +155,7 @@ class FileTransferTest {
     }
 
     @Test
-    void a_copy_changes_no_key_that_the_receiver_has_and_shows_those_that_it_had_found_absent() throws IOException {
+    void a_transfer_changes_no_key_that_the_receiver_has_and_shows_those_that_it_had_found_absent() throws IOException {
         FileTransferStore.Incoming transferId = fetch();
         writeOwnKeys();
         receiver.check();
@@ -185,7 +185,7 @@ class FileTransferTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 3_000})
-    void a_large_run_of_plain_states_is_not_read_back(int keys) throws IOException {
+    void a_large_sstable_of_plain_states_is_not_read_back(int keys) throws IOException {
         addLargeSstable(keys);
         source.merge(true, () -> {});
 
@@ -221,7 +221,7 @@ class FileTransferTest {
 
     @ParameterizedTest
     @ValueSource(ints = {4_000, 20_000})
-    void a_copy_that_lacks_a_block_or_a_large_value_fails_its_check(int pageBytes) throws IOException {
+    void a_transfer_that_lacks_a_block_or_a_large_value_fails_its_check(int pageBytes) throws IOException {
         addLargeSstable(300);
         source.put(OWN_FLUSHED, source.noise(20_000));
         source.flush();
@@ -284,7 +284,7 @@ class FileTransferTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_power_failure_at_any_step_of_the_installation_leaves_all_of_the_copy_or_nothing(boolean hasOwnKeys)
+    void a_power_failure_at_any_step_of_the_installation_leaves_all_of_the_transfer_or_nothing(boolean hasOwnKeys)
             throws IOException {
         if (hasOwnKeys) {
             writeOwnKeys();
@@ -306,7 +306,7 @@ class FileTransferTest {
     }
 
     @Test
-    void a_disk_that_fills_ends_the_copy_and_leaves_the_partition_as_it_was() throws IOException {
+    void a_disk_that_fills_ends_the_transfer_and_leaves_the_partition_as_it_was() throws IOException {
         writeOwnKeys();
         FileTransferStore.Incoming transferId = fetch();
 

@@ -181,7 +181,7 @@ public final class Fixture {
         return storage;
     }
 
-    /** Adds a run to the only partition, with values that expire and do not compress. */
+    /** Adds an SSTable to the only partition, with values that expire and do not compress. */
     public static void flushSstable(NodeStorage storage, IntStream numbers, int valueBytes, long counter) {
         Random random = new Random(counter);
         persistNow(
@@ -241,8 +241,8 @@ public final class Fixture {
         return storage.engine.stores.partitionFiles();
     }
 
-    /** The bytes that the disk's budget has set aside for the copies in progress. */
-    public static long reservedForCopies(NodeStorage storage) {
+    /** The bytes that the disk's budget has set aside for the rewrites in progress. */
+    public static long reservedForRewrites(NodeStorage storage) {
         return storage.engine.space.measure().runningRewriteBytes();
     }
 

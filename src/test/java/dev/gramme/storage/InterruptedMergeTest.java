@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Faults between the pieces of flushes, merges and copies lose nothing, and bring nothing back. */
+/** Faults between the pieces of flushes, merges and rewrites lose nothing, and bring nothing back. */
 @Tag("slow")
 class InterruptedMergeTest {
     private static final int KEYS = 240;
@@ -34,13 +34,13 @@ class InterruptedMergeTest {
     enum Work {
         FLUSH,
         MERGE,
-        COPY
+        REWRITE
     }
 
-    /** Makes a full tier of runs and a memtable, each of several pieces, which overwrite and purge older keys. */
+    /** Makes a full tier of SSTables and a memtable, each of several pieces, which overwrite and purge older keys. */
     private ModelledStorage filled() {
         ModelledStorage node = new ModelledStorage(directory, 1, 1 << 20);
-        for (int run = 0; run < MergePolicy.TIER_SSTABLES; run++) {
+        for (int sstable = 0; sstable < MergePolicy.TIER_SSTABLES; sstable++) {
             write(node, 50);
             node.flush();
         }
@@ -65,7 +65,7 @@ class InterruptedMergeTest {
             if (work == Work.FLUSH) {
                 return node.storage.checkpoint();
             }
-            node.merge(work == Work.COPY, () -> {});
+            node.merge(work == Work.REWRITE, () -> {});
             return true;
         } catch (IOException | RuntimeException failure) {
             assertThat(node.disk.left.get() < 0 || node.disk.free.get() == 0)
@@ -93,7 +93,7 @@ class InterruptedMergeTest {
 
     @ParameterizedTest
     @EnumSource
-    void the_disk_may_fill_at_any_piece_and_unfinished_runs_are_removed(Work work) throws IOException {
+    void the_disk_may_fill_at_any_piece_and_unfinished_sstables_are_removed(Work work) throws IOException {
         try (ModelledStorage node = filled()) {
             int attempts = 0;
             for (boolean isDone = false; !isDone; attempts++) {
@@ -118,11 +118,11 @@ class InterruptedMergeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void flushes_reads_and_scrubs_continue_during_a_merge(boolean isCopy) throws IOException {
+    void flushes_reads_and_scrubs_continue_during_a_merge(boolean isRewrite) throws IOException {
         try (ModelledStorage node = filled()) {
             node.flush();
             AtomicInteger pauses = new AtomicInteger();
-            node.merge(isCopy, () -> {
+            node.merge(isRewrite, () -> {
                 write(node, 20);
                 node.flush();
                 node.check();
@@ -138,9 +138,9 @@ class InterruptedMergeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_partition_that_is_dropped_during_a_merge_does_not_come_back(boolean isCopy) throws IOException {
+    void a_partition_that_is_dropped_during_a_merge_does_not_come_back(boolean isRewrite) throws IOException {
         try (ModelledStorage node = filled()) {
-            node.merge(isCopy, () -> {
+            node.merge(isRewrite, () -> {
                 Fixture.persistNow(node.storage, new Mutation.DropPartition(0));
                 node.model.clear();
                 node.put(ModelledStorage.key(1), node.noise(10));
@@ -155,18 +155,18 @@ class InterruptedMergeTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void runs_that_are_flushed_during_a_long_merge_are_merged_meanwhile(boolean isCopy) throws IOException {
+    void sstables_that_are_flushed_during_a_long_merge_are_merged_meanwhile(boolean isRewrite) throws IOException {
         try (ModelledStorage node = filled()) {
             PartitionCompaction compaction =
                     Fixture.partitionFiles(node.storage).compaction();
             AtomicInteger steps = new AtomicInteger();
-            node.merge(isCopy, () -> {
+            node.merge(isRewrite, () -> {
                 assertThat(compaction.waitingSstables(Long.MAX_VALUE, any -> true))
                         .isZero();
                 if (steps.incrementAndGet() > 3) {
                     return;
                 }
-                for (int run = 0; run < MergePolicy.TIER_SSTABLES; run++) {
+                for (int sstable = 0; sstable < MergePolicy.TIER_SSTABLES; sstable++) {
                     write(node, 12);
                     node.flush();
                 }
@@ -183,7 +183,7 @@ class InterruptedMergeTest {
         }
     }
 
-    /** The writer overwrites large values as fast as the copy advances, unless it is held back. */
+    /** The writer overwrites large values as fast as the rewrite advances, unless it is held back. */
     @ParameterizedTest
     @ValueSource(ints = {1, 10})
     void flushes_wait_only_for_the_last_megabytes_of_a_copy(int megabytes) throws IOException {

@@ -151,9 +151,9 @@ final class ModelledStorage implements AutoCloseable {
         assertThat(storage.checkpoint()).isTrue();
     }
 
-    /** Runs the merge that is due, or a copy. It calls {@code meanwhile} after each megabyte. */
-    void merge(boolean isCopy, Runnable meanwhile) throws IOException {
-        Fixture.partitionFiles(storage).compaction().run(new PartitionCompaction.Task(0, isCopy), bytes -> {
+    /** Runs the merge that is due, or a rewrite. It calls {@code meanwhile} after each megabyte. */
+    void merge(boolean isRewrite, Runnable meanwhile) throws IOException {
+        Fixture.partitionFiles(storage).compaction().run(new PartitionCompaction.Task(0, isRewrite), bytes -> {
             meanwhile.run();
             return true;
         });
@@ -256,7 +256,7 @@ final class ModelledStorage implements AutoCloseable {
         return found;
     }
 
-    /** Returns how much damage the scrub has found in this run. */
+    /** Returns how much damage the scrub has found in this boot. */
     long scrub() {
         storage.scrub().readAllNow();
         Awaitility.await()

@@ -211,7 +211,7 @@ class PowerFailureTest {
             }
         }
 
-        /** Half of them do not compress, so that their runs get pages of digests. */
+        /** Half of them do not compress, so that their SSTables get pages of digests. */
         private byte[] value() {
             int bytes = random.nextInt(random.nextInt(8) == 0 ? 9_000 : 1_500);
             return counter % 2 == 0 ? new byte[bytes] : Fixture.randomBytes(new Random(counter), bytes);

@@ -49,7 +49,7 @@ class ReadErrorsTest {
         OPENING,
         SCRUB,
         MERGE,
-        COPY,
+        REWRITE,
         CHECKPOINT
     }
 
@@ -59,7 +59,7 @@ class ReadErrorsTest {
         node = new ModelledStorage(directory, 1, 0);
         IncompletePartitions incomplete = node.storage.incompletePartitions();
         incomplete.markComplete(0, incomplete.lossOf(0), 1);
-        for (int run = 0; run < MergePolicy.TIER_SSTABLES; run++) {
+        for (int sstable = 0; sstable < MergePolicy.TIER_SSTABLES; sstable++) {
             for (int number = 0; number < KEYS; number++) {
                 node.put(ModelledStorage.key(number), node.noise(2_000));
             }
@@ -122,8 +122,8 @@ class ReadErrorsTest {
                 node.storage.openFiles();
             }
             case SCRUB -> assertThat(node.scrub()).isZero();
-            case MERGE, COPY ->
-                assertThatThrownBy(() -> node.merge(finder == Finder.COPY, () -> {}))
+            case MERGE, REWRITE ->
+                assertThatThrownBy(() -> node.merge(finder == Finder.REWRITE, () -> {}))
                         .isInstanceOf(StoreBrokenException.class);
             case CHECKPOINT -> {
                 node.put(VICTIM, node.noise(10));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Readers run concurrently with the real threads that flush, merge, copy and reopen a file. */
+/** Readers run concurrently with the real threads that flush, merge, rewrite and reopen a file. */
 @Tag("slow")
 class ReadsDuringMergesTest {
     private static final int KEYS = 200;

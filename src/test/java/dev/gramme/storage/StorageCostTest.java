@@ -153,9 +153,9 @@ class StorageCostTest {
     }
 
     @Test
-    void a_get_reads_one_block_however_many_runs_there_are() throws IOException {
-        for (int run = 0; run < 7; run++) {
-            fill(run * 200, run * 200 + 200);
+    void a_get_reads_one_block_however_many_sstables_there_are() throws IOException {
+        for (int sstable = 0; sstable < 7; sstable++) {
+            fill(sstable * 200, sstable * 200 + 200);
             node.flush();
         }
         node.failPower();
@@ -276,7 +276,7 @@ class StorageCostTest {
     }
 
     @Test
-    void only_overlapping_runs_hold_writers_back() throws IOException {
+    void only_overlapping_sstables_hold_writers_back() throws IOException {
         List<Key> keys =
                 IntStream.range(0, 1_600).mapToObj(ModelledStorage::key).toList();
 
@@ -287,9 +287,9 @@ class StorageCostTest {
 
     private double throttleWhileMerging(List<Key> keys) throws IOException {
         for (int from = 0; from < keys.size(); from += 50) {
-            Map<Key, MemtableEntry> run = new HashMap<>();
-            keys.subList(from, from + 50).forEach(key -> run.put(key, MemtableEntry.of(Fixture.state(1, "v"))));
-            ForgedSstables.add(Fixture.partitionFiles(node.storage), 0, run);
+            Map<Key, MemtableEntry> sstable = new HashMap<>();
+            keys.subList(from, from + 50).forEach(key -> sstable.put(key, MemtableEntry.of(Fixture.state(1, "v"))));
+            ForgedSstables.add(Fixture.partitionFiles(node.storage), 0, sstable);
         }
         assertThat(node.storage.fileStatus().backlogBytes()).isPositive();
         List<Double> throttles = new ArrayList<>();

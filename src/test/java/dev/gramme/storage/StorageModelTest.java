@@ -33,8 +33,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Compares the storage with a plain map through writes, purges, flushes, merges, copies and power failures. More seeds:
- * {@code -Dgramme.test.storageSeeds=200}.
+ * Compares the storage with a plain map through writes, purges, flushes, merges, rewrites and power failures. More
+ * seeds: {@code -Dgramme.test.storageSeeds=200}.
  */
 @Tag("slow")
 class StorageModelTest {
@@ -131,7 +131,7 @@ class StorageModelTest {
         }
     }
 
-    /** Some of the values are large, and so lie outside the runs. */
+    /** Some of the values are large, and so lie outside the SSTables. */
     private static void putValue(ModelledStorage node, int number) {
         node.put(ModelledStorage.record(number), node.noise(VALUE_BYTES / 2 + node.random.nextInt(VALUE_BYTES)));
         if (number % 32 == 0) {
@@ -142,7 +142,7 @@ class StorageModelTest {
     private static void deleteMostAndAwaitShrinking(ModelledStorage node) {
         node.check();
         for (Key key : List.copyOf(node.model.keySet()).subList(0, node.model.size() * 3 / 4)) {
-            // A copy may hold the room for a moment, until it has freed more.
+            // A rewrite may hold the room for a moment, until it has freed more.
             if (!node.storage.store().takesDeletes()) {
                 soon().until(node.storage.store()::takesDeletes);
             }
@@ -252,10 +252,11 @@ class StorageModelTest {
         };
     }
 
-    /** A restore writes keys in token order, so its runs hardly overlap, and their merge keeps most blocks. */
+    /** A restore writes keys in token order, so its SSTables hardly overlap, and their merge keeps most blocks. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_merge_of_adjacent_runs_has_the_writes_and_purges_that_came_in_between(boolean isCopy) throws IOException {
+    void a_merge_of_adjacent_sstables_has_the_writes_and_purges_that_came_in_between(boolean isRewrite)
+            throws IOException {
         int keysPerSstable = 201;
         List<Key> keys = IntStream.range(0, MergePolicy.TIER_SSTABLES * keysPerSstable)
                 .mapToObj(ModelledStorage::key)
@@ -272,7 +273,7 @@ class StorageModelTest {
                     node.flush();
                 }
             }
-            node.merge(isCopy, () -> {});
+            node.merge(isRewrite, () -> {});
 
             assertThat(Fixture.partitionFiles(node.storage).known().shape(0).sstables())
                     .isOne();

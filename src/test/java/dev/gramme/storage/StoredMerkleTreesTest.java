@@ -222,13 +222,13 @@ class StoredMerkleTreesTest {
             assertEquals(1, storage.status().damage().size());
             assertFalse(storage.merkleTrees().isReady(1));
             persistNow(storage, set(1, state(5, "after")));
-            // The other records were taken over.
+            // The other rows were taken over.
             for (int number = 1; number < 800; number += PARTITIONS) {
                 if (!read(storage, number).isEmpty()) {
                     of(1).put(key(number), read(storage, number));
                 }
             }
-            assertTrue(of(1).size() > 90, of(1).size() + " records are left");
+            assertTrue(of(1).size() > 90, of(1).size() + " rows are left");
             build(storage.merkleTrees(), 1);
             assertEquals(
                     new ReferenceTrees(PARTITIONS, this::of).root(1),

@@ -98,7 +98,7 @@ class TornCommitTest {
     /**
      * Fails the power during a checkpoint, once for each block that it wrote, as if this one alone were missing.
      *
-     * @param there counts the records that are as they were acknowledged
+     * @param there counts the rows that are as they were acknowledged
      * @return a sentence for each block whose absence loses something
      */
     private List<String> tear(String name, Write write, ToIntFunction<NodeStorage> there) throws IOException {
@@ -113,7 +113,7 @@ class TornCommitTest {
         }
         assertTrue(storage.checkpoint());
         byte[] fsynced = Files.readAllBytes(original.resolve(name));
-        // This rewrites most pages, with the other records on them.
+        // This rewrites most pages, with the other rows on them.
         for (int i = 0; i < KEYS; i += CHANGED_EVERY) {
             persistNow(storage, write.of(i, after(i)));
         }

@@ -348,7 +348,7 @@ class UnavailableFileTest {
     }
 
     @Test
-    void a_crash_while_whole_records_are_copied_loses_none(@TempDir Path other) {
+    void a_crash_while_intact_rows_are_copied_loses_none(@TempDir Path other) {
         Path crashed = other.resolve("node");
         disk.opening = file -> {
             boolean isCopying = file.endsWith(".new") || Files.exists(directory.resolve("quarantine"));
@@ -364,11 +364,11 @@ class UnavailableFileTest {
         try (NodeStorage storage = open()) {
             findDamage(storage);
         }
-        assertWholeRecordIn(crashed);
+        assertIntactRowIn(crashed);
     }
 
     @Test
-    void a_crash_after_the_damaged_file_is_in_the_quarantine_loses_no_whole_records(@TempDir Path other) {
+    void a_crash_after_the_damaged_file_is_in_the_quarantine_loses_no_intact_rows(@TempDir Path other) {
         Path crashed = other.resolve("node");
         try (NodeStorage storage = open()) {
             storage.onStatusChange(() -> {
@@ -382,11 +382,11 @@ class UnavailableFileTest {
             });
             findDamage(storage);
         }
-        assertWholeRecordIn(crashed);
+        assertIntactRowIn(crashed);
     }
 
     @Test
-    void a_damaged_file_stays_while_there_is_no_room_for_its_whole_records() {
+    void a_damaged_file_stays_while_there_is_no_room_for_its_intact_rows() {
         try (NodeStorage storage = open()) {
             disk.free.set(100);
             findDamage(storage);
@@ -407,7 +407,7 @@ class UnavailableFileTest {
     }
 
     @Test
-    void a_checkpoint_while_whole_records_are_copied_keeps_them_after_a_crash(@TempDir Path other) {
+    void a_checkpoint_while_intact_rows_are_copied_keeps_them_after_a_crash(@TempDir Path other) {
         Path crashed = other.resolve("node");
         try (NodeStorage storage = open()) {
             disk.opening = file -> {
@@ -430,7 +430,7 @@ class UnavailableFileTest {
         }
     }
 
-    /** Acts as a reader that finds wrong bytes in partition 1, outside its only record. */
+    /** Acts as a reader that finds wrong bytes in partition 1, outside its only row. */
     private void findDamage(NodeStorage storage) {
         assertThrows(
                 StoreBrokenException.class,
@@ -439,7 +439,7 @@ class UnavailableFileTest {
                 }));
     }
 
-    private void assertWholeRecordIn(Path crashed) {
+    private void assertIntactRowIn(Path crashed) {
 
         try (NodeStorage again = NodeStorage.open(settings(crashed), disk)) {
             assertEquals(state(1, "one"), read(again, 1));

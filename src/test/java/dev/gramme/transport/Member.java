@@ -47,7 +47,7 @@ final class Member implements AutoCloseable {
     final PeerTransport transport;
     final List<ClusterCommandOutcome> answers = new CopyOnWriteArrayList<>();
     volatile String stopped = "";
-    /** The formats of the other members, from their records. */
+    /** The formats of the other members, from their descriptors. */
     volatile SortedMap<NodeId, Integer> formats = new TreeMap<>();
 
     private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));

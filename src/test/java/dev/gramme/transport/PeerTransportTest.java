@@ -122,9 +122,9 @@ class PeerTransportTest {
     @Test
     void one_message_of_a_restarted_peer_ends_the_wait_to_reconnect() {
         int minutes = 600_000;
-        TransportBounds patient = new TransportBounds(
+        TransportBounds longBackoff = new TransportBounds(
                 4 << 20, 256 << 10, 8 << 20, 1 << 20, 8, 3, 100, 64, 500, 50, 400, minutes, minutes);
-        try (Node waiting = Node.open("n4", 0, patient)) {
+        try (Node waiting = Node.open("n4", 0, longBackoff)) {
             Node first = Node.open("n3");
             waiting.reaches(first);
             first.close();

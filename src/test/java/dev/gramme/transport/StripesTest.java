@@ -95,9 +95,9 @@ class StripesTest {
     @Tag("slow")
     void a_quiet_stripe_outlasts_the_silent_connection_of_a_stranger() throws IOException {
         n2.close();
-        TransportBounds impatient =
+        TransportBounds shortTimeouts =
                 new TransportBounds(4 << 20, 256 << 10, 8 << 20, 1 << 20, 8, 3, 100, 64, 500, 500, 700, 5, 50);
-        n2 = Node.open(Node.bounded(Node.settings("n2", 0), impatient), LOOPS);
+        n2 = Node.open(Node.bounded(Node.settings("n2", 0), shortTimeouts), LOOPS);
         openStripes();
         try (RawClient stranger = new RawClient(n2.port())) {
             assertThat(stranger.isClosedByServer()).isTrue();

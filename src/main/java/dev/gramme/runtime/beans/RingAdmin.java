@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Shows the ring and its members as this node knows them, and changes the ring. */
 public interface RingAdmin {
-    /** The ring in force, the next one during a transition, and which members are up. */
+    /** The current ring, the next one during a transition, and which members are up. */
     ClusterView view();
 
     /** The members with their progress in a transition, and the state of the ring. */

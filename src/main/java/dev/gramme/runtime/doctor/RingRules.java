@@ -33,7 +33,7 @@ final class RingRules {
         }
     }
 
-    /** A ring of one member is left alone, because it has no place for a second copy. */
+    /** A ring of one member is left alone, because it has no place for a second replica. */
     static void singleReplicas(Evidence evidence, Findings findings) {
         RingHead ring = evidence.status().ring();
         int members = ring.members().size();

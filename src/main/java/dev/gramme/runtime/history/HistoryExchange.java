@@ -18,7 +18,7 @@ public final class HistoryExchange {
     private static final ClusterReports.Topic<ClusterHistory> TOPIC =
             new ClusterReports.Topic<>("history", ClusterHistory.class);
 
-    /** How far one run of a neighbour has been copied. */
+    /** How far one boot of a neighbour has been copied. */
     private static final class Copy {
         final long bootId;
         long askedStep = -1;

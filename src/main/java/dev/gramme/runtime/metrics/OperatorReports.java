@@ -52,7 +52,7 @@ public final class OperatorReports {
         }
     }
 
-    /** Warns that two copies of the same version of {@code key} have different contents. */
+    /** Warns that two replicas have different contents for the same version of {@code key}. */
     public void versionAltered(Key key) {
         alteredVersionsLog.warn(
                 "Damage found: two nodes have the same version of a key with different contents. The key's"
@@ -68,7 +68,7 @@ public final class OperatorReports {
         unorderedWritesLog.warn(UNORDERED_WRITES);
     }
 
-    /** Returns a warning for a day after this node has saved a stray write. */
+    /** Returns a warning for a day after this node has saved an unordered write. */
     public Optional<String> unorderedWrites() {
         return System.nanoTime() - unorderedWritesShownUntilNanos < 0
                 ? Optional.of(UNORDERED_WRITES)

@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.jboss.logging.Logger;
 
-/** Stores the marks by which a node detects that its disk was rolled back, and reports a rollback to the operator. */
+/**
+ * Stores the disk epochs by which a node detects that its disk was rolled back, and reports a rollback to the operator.
+ */
 public final class PersistedDiskEpochs {
     private static final Logger LOG = Logger.getLogger("gramme");
 

@@ -36,7 +36,7 @@ public final class TopologyWriter implements AutoCloseable {
     }
 
     /**
-     * Reads the topology of the last run; null if there is none.
+     * Reads the topology of the last boot; null if there is none.
      *
      * @throws StartRefusedException if the topology can't be read, because a node must not guess its ring
      */
@@ -65,7 +65,7 @@ public final class TopologyWriter implements AutoCloseable {
     private String tryWrite(ControlEffect.PersistTopology keep) {
         try {
             // The node has learnt of a ring in which it is already a member, so it has lost its disk. Its partitions
-            // are marked for a rebuild first, so that a crash can't leave the ring without the marks.
+            // are marked incomplete first, or after a crash it would have the ring and take them for complete.
             if (keep.incompleteBefore() > 0) {
                 storage.incompletePartitions().rejoins(storage.store()::holds);
                 storage.incompletePartitions().markAllIncomplete(keep.incompleteBefore());

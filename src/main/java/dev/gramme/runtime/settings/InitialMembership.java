@@ -95,7 +95,7 @@ public record InitialMembership(
      * Refuses an address such as 0.0.0.0 or 127.0.0.1 if other nodes are on other machines, because it leads those to
      * themselves.
      *
-     * @param persisted the topology of the previous run; null if there was none
+     * @param persisted the topology of the previous boot; null if there was none
      * @throws StartRefusedException if the other nodes can't use this node's address
      */
     public void checkReachable(@Nullable PersistedTopology persisted) {
@@ -106,7 +106,7 @@ public record InitialMembership(
         bridges.values().forEach(other -> others.add(HostAndPort.parse(other)));
         if (persisted != null) {
             persisted.bridges().forEach((id, other) -> {
-                // A configured address takes the place of the one from the previous run.
+                // A configured address takes the place of the one from the previous boot.
                 if (persisted.table().settled().members().containsKey(id) && !bridges.containsKey(id)) {
                     others.add(HostAndPort.parse(other));
                 }

@@ -5,7 +5,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.Optional;
 
 /**
- * The known facts about a member that is not up. A member that is merely silent has no such record.
+ * The known facts about a member that is not up. There are none if it is merely silent.
  *
  * @param error on which it has stopped; empty if it has named none
  * @param refusal why it and the node last refused each other; empty if they did not

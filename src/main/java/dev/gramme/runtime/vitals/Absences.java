@@ -26,7 +26,10 @@ public final class Absences {
     /** As long as a starting node waits for its peers before it is ready without them. */
     private static final int STARTING_SAMPLES = 30;
 
-    /** A member that stays up for so long after last words was not their sender: a second process has used its id. */
+    /**
+     * A member that stays up for so long after reporting a fatal error did not send that report: a second process has
+     * used its id.
+     */
     private static final int OUTLIVED_SAMPLES = 5;
 
     private static final int RUNNING_SAMPLES = 10;

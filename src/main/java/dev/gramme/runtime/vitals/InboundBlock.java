@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * once. Messages alone would not do, because most members of a large, idle cluster have nothing to say to each other.
  *
  * <p>In a large cluster, quiet links take turns to be pinged. Pings are therefore counted over whole rounds, and the
- * verdict waits until each link has had its turn.
+ * decision waits until each link has had its turn.
  */
 final class InboundBlock {
     /** Several times as long as a peer waits between two attempts to connect. */

@@ -7,7 +7,7 @@ import java.util.Map;
 /**
  * The start of a node, and the restarts of its peers that it has witnessed.
  *
- * @param followsCrash whether it found its data directory without the mark of a clean shutdown
+ * @param followsCrash whether it found its data directory without the clean shutdown marker
  * @param ofPeers by peer, how many seconds ago each restart of the last {@link #KEPT_SECONDS} was
  */
 @RegisterForReflection

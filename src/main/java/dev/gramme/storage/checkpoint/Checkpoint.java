@@ -31,14 +31,14 @@ import java.util.stream.IntStream;
  *   <li>The log begins a new segment.
  *   <li>The memtables of some partitions, or of all, are written to their files, and each file is fsynced; then the
  *       hints.
- *   <li>The {@linkplain CheckpointFile mark} names the valid version of each file, and which segments some file still
- *       needs.
+ *   <li>The {@linkplain CheckpointFile checkpoint file} names the valid version of each file, and which segments some
+ *       file still needs.
  *   <li>The older segments are deleted.
  * </ol>
  *
- * <p>After a crash each file is opened at the version that the mark names, and the log is replayed for it from the
- * first segment that the mark says it needs. If the crash came before step 3, the file has a later version too. That is
- * ignored, because the power may have failed before it was fsynced.
+ * <p>After a crash each file is opened at the version that the checkpoint file names, and the log is replayed for it
+ * from the first segment that it still needs. If the crash came before step 3, the file has a later version too. That
+ * is ignored, because the power may have failed before it was fsynced.
  *
  * <p>A dropped partition's file is deleted in step 2 by the first checkpoint that begins after the drop was durable.
  * After a crash before step 3, the log still has the drop, and all that was written after it. If the log has not
@@ -47,8 +47,8 @@ import java.util.stream.IntStream;
  * <p>If a partition's file is unavailable for a long time, its pending changes are written to the log again, so that
  * the old segments can still be deleted.
  *
- * <p>The mark also saves the fences, because the log segments that record them are deleted. Files are numbered by
- * partition, and the hint file has the number {@code partitions}.
+ * <p>The checkpoint file also saves the fences, because the log segments that record them are deleted. Files are
+ * numbered by partition, and the hint file has the number {@code partitions}.
  */
 final class Checkpoint {
     private static final System.Logger LOG = System.getLogger(Checkpoint.class.getName());
@@ -69,7 +69,7 @@ final class Checkpoint {
 
     /**
      * @param damagedSegments to move to the quarantine instead of deleting them. Other threads add to this list
-     * @param marked the segments that the files need, as the last checkpoint's mark says
+     * @param checkpointed the segments that the files need, as the checkpoint file says
      */
     Checkpoint(
             StateAndHintStores stores,
@@ -78,18 +78,18 @@ final class Checkpoint {
             CheckpointPace pace,
             SpaceMonitor space,
             List<Path> damagedSegments,
-            NeededSegments marked) {
+            NeededSegments checkpointed) {
         this.context = stores.context();
         this.stores = stores;
         this.partitions = context.partitions();
-        this.choice = new CheckpointChoice(partitions + 1, marked);
+        this.choice = new CheckpointChoice(partitions + 1, checkpointed);
         this.writer = writer;
         this.log = log;
         this.flusher = stores.states().flusher();
         this.pace = pace;
         this.space = space;
         this.damagedSegments = damagedSegments;
-        this.checkpointFile = new CheckpointFileWriter(stores, marked, writer);
+        this.checkpointFile = new CheckpointFileWriter(stores, checkpointed, writer);
     }
 
     boolean hasCheckpointFile() {
@@ -119,9 +119,9 @@ final class Checkpoint {
         // segment after it.
         writer.prepareSegment();
         try {
-            // After begin(), a mark omits the files of dropped partitions, but the drops may not be fsynced until the
-            // roll. If a merge wrote a mark in between, a power failure could undo a drop and still lose its file. The
-            // lock prevents that.
+            // After begin(), the checkpoint file omits the files of dropped partitions, but the drops may not be
+            // fsynced until the roll. If a merge wrote the checkpoint file in between, a power failure could undo a
+            // drop and still lose its file. The lock prevents that.
             synchronized (checkpointFile) {
                 flusher.begin();
                 nextSegment = log.roll();
@@ -171,7 +171,10 @@ final class Checkpoint {
         return choice.choose(partitions, flusher::bytes, firstKept);
     }
 
-    /** Writes the mark in the middle of a checkpoint, without releasing any log segment. Returns whether it could. */
+    /**
+     * Writes the checkpoint file in the middle of a checkpoint, without releasing any log segment. Returns whether it
+     * could.
+     */
     private boolean writeCheckpointFileEarly() {
         try {
             checkpointFile.rewrite();
@@ -183,22 +186,23 @@ final class Checkpoint {
     }
 
     /**
-     * Takes the files of dropped partitions out of the mark before they are removed, or a start after a crash would
-     * report them missing. Returns whether the checkpoint may continue. On a full disk it may even if the mark can't be
-     * written, because the removal frees space.
+     * Takes the files of dropped partitions out of the checkpoint file before they are removed, or a start after a
+     * crash would report them missing. Returns whether the checkpoint may continue. On a full disk it may even if the
+     * checkpoint file can't be written, because the removal frees space.
      */
-    private boolean markRemovedFiles(BitSet chosen) {
-        boolean isAnyMarked = chosen.stream()
+    private boolean saveRemovedFiles(BitSet chosen) {
+        boolean isAnyCheckpointed = chosen.stream()
                 .anyMatch(partition ->
                         flusher.removesFile(partition) && context.checkpointed().mayName(partition));
-        return !isAnyMarked || writeCheckpointFileEarly() || writer.isFull();
+        return !isAnyCheckpointed || writeCheckpointFileEarly() || writer.isFull();
     }
 
     /**
-     * Puts the fence of the partition's last purge into the mark before the file forgets the purged keys. Otherwise a
-     * crash could leave neither the tombstones nor a trace of their purge. Returns false if the mark can't be written.
+     * Puts the fence of the partition's last purge into the checkpoint file before the partition's file forgets the
+     * purged keys. Otherwise a crash could leave neither the tombstones nor a trace of their purge. Returns false if
+     * the checkpoint file can't be written.
      */
-    private boolean markPurgedFence(int partition) {
+    private boolean savePurgedFence(int partition) {
         return !flusher.needsCheckpoint(partition) || writeCheckpointFileEarly();
     }
 
@@ -208,8 +212,8 @@ final class Checkpoint {
      * @param nextSegment the segment that the log began for this checkpoint
      */
     private Flushed flushFiles(BitSet chosen, long nextSegment, boolean paced) {
-        // A hundred partitions may have been dropped together, so write the mark once for all of them.
-        if (!markRemovedFiles(chosen)) {
+        // A hundred partitions may have been dropped together, so write the checkpoint file once for all of them.
+        if (!saveRemovedFiles(chosen)) {
             return Flushed.FAILED;
         }
         if (space.isFull()) {
@@ -283,7 +287,7 @@ final class Checkpoint {
         if (!flusher.removesFile(partition) && !space.mayFlush(flusher.bytes(partition))) {
             return Flushed.NO_ROOM;
         }
-        if (!markPurgedFence(partition)) {
+        if (!savePurgedFence(partition)) {
             return Flushed.FAILED;
         }
         Flushed flushed = flush(
@@ -298,7 +302,7 @@ final class Checkpoint {
     private enum Flushed {
         /** Everything was written and fsynced. */
         ALL,
-        /** A drop came too late for this checkpoint, or the mark lacks the fence of a purge. */
+        /** A drop came too late for this checkpoint, or the checkpoint file lacks the fence of a purge. */
         NOT_YET,
         /** The file can't be used now. */
         UNAVAILABLE,

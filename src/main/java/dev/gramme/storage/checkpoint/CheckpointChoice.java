@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * checkpoint moves pending changes from memory to the files, one for each partition and one for the hints. A segment
  * can be deleted once every file has the changes in it.
  *
- * <p>Writing a file costs an fsync and adds a sorted run to it, and small runs cause more merging later. So a
+ * <p>Writing a file costs an fsync and adds an SSTable to it, and small SSTables cause more merging later. So a
  * checkpoint writes only the files with the most pending changes, until it has a quarter of all pending bytes, and lets
  * the others accumulate more. The size of the log limits the delay: files that need its oldest segments are written
  * too.
@@ -30,10 +30,10 @@ final class CheckpointChoice {
      */
     private final long[] firstNeeded;
 
-    /** @param marked the segments that the files need, as the last checkpoint saved them */
-    CheckpointChoice(int files, NeededSegments marked) {
+    /** @param checkpointed the segments that the files need, as the last checkpoint saved them */
+    CheckpointChoice(int files, NeededSegments checkpointed) {
         this.firstNeeded = new long[files];
-        Arrays.setAll(firstNeeded, marked::firstOf);
+        Arrays.setAll(firstNeeded, checkpointed::firstOf);
     }
 
     /** The log segments that the files need now. */

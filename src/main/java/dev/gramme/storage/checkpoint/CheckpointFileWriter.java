@@ -13,11 +13,11 @@ import java.io.UncheckedIOException;
 import java.util.SortedMap;
 
 /**
- * Writes the mark ({@link CheckpointFile}): at the end of each checkpoint, and before any change to a file that the
- * mark must record first.
+ * Writes the {@link CheckpointFile} at the end of each checkpoint, and before any change to a data file that it must
+ * record first.
  *
- * <p>Thread-safe. This object's lock is held while the mark is written; {@link Checkpoint} also takes it, to keep other
- * threads from writing one.
+ * <p>Thread-safe. This object's lock is held while the checkpoint file is written; {@link Checkpoint} also takes it, to
+ * keep other threads from writing one.
  */
 final class CheckpointFileWriter {
     private final StorageContext context;
@@ -26,15 +26,15 @@ final class CheckpointFileWriter {
     private final LogWriter log;
 
     private volatile boolean hasWritten;
-    /** The segments that the files need, as the mark on the disk says. */
+    /** The segments that the files need, as the checkpoint file on the disk says. */
     private NeededSegments needed;
-    /** For the next mark, by partition. */
+    /** For the next checkpoint file, by partition. */
     private SortedMap<Integer, PurgeFence> promisedFences;
 
     /** The same, without the promises for internal purges, which remove nothing that a client wrote. */
     private SortedMap<Integer, PurgeFence> restoreFences;
 
-    /** @param needed as the mark on the disk says */
+    /** @param needed as the checkpoint file on the disk says */
     CheckpointFileWriter(StateAndHintStores stores, NeededSegments needed, LogWriter log) {
         this.log = log;
         this.context = stores.context();
@@ -57,8 +57,8 @@ final class CheckpointFileWriter {
     }
 
     /**
-     * Notes the fsynced promises for the next mark. Call this after the log has begun a checkpoint's segment, so that
-     * the mark has every promise in the older segments, which the checkpoint may delete.
+     * Notes the fsynced promises for the next checkpoint file. Call this after the log has begun a checkpoint's
+     * segment, so that the checkpoint file has every promise in the older segments, which the checkpoint may delete.
      */
     synchronized void notePromisedFences() {
         promisedFences = stores.states().promisedFences().fsynced();
@@ -67,7 +67,7 @@ final class CheckpointFileWriter {
         restoreFences = stores.states().restoreFences().fsynced();
     }
 
-    /** Writes the mark with the files as they are now, which still need the same segments. */
+    /** Writes the checkpoint file with the data files as they are now, which still need the same segments. */
     synchronized void rewrite() throws IOException {
         if (!log.broken().isEmpty()) {
             throw new IOException("the log has failed, and may lack what the mark would rely on");
@@ -75,18 +75,18 @@ final class CheckpointFileWriter {
         write(needed);
     }
 
-    /** Writes the mark at the end of a checkpoint. */
+    /** Writes the checkpoint file at the end of a checkpoint. */
     synchronized void write(NeededSegments nowNeeded) throws IOException {
         context.directory().requireMounted();
         SortedMap<Integer, PurgeFence> purgedFences = flusher.purgedFences();
-        // Read before the directory is fsynced: the mark must not name a file that is created in between, whose name
-        // may still be lost.
+        // Read before the directory is fsynced: the checkpoint file must not name a file that is created in between,
+        // whose name may still be lost.
         SortedMap<Integer, StateFile.FileVersion> versions = versions();
         stores.partitionFiles().known().fsyncDirectory();
         new CheckpointFile(nowNeeded, versions, /* namesAllFiles= */ true, purgedFences, promisedFences, restoreFences)
                 .write(context.directory().smallFile("checkpoint"));
         context.unavailableFiles().used(context.directory().checkpointFile());
-        flusher.marked(purgedFences);
+        flusher.checkpointed(purgedFences);
         context.checkpointed().written(versions);
         needed = nowNeeded;
         hasWritten = true;

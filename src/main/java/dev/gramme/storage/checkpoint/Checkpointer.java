@@ -75,21 +75,21 @@ public final class Checkpointer implements Runnable {
     private volatile long checkpoints;
     private volatile long shrunkBytesAtFlush;
 
-    /** @param marked the segments that the files need, as the last checkpoint's mark says */
+    /** @param checkpointed the segments that the files need, as the checkpoint file says */
     public Checkpointer(
             StateAndHintStores stores,
             LogWriter writer,
             CommitLog log,
             SpaceMonitor space,
             List<Path> damagedSegments,
-            NeededSegments marked) {
+            NeededSegments checkpointed) {
         this.settings = stores.context().settings();
         this.writer = writer;
         this.stores = stores;
         this.damagedSegments = new CopyOnWriteArrayList<>(damagedSegments);
         this.pace = new CheckpointPace(settings, stores.memory(), writer, space);
         this.space = space;
-        this.checkpoint = new Checkpoint(stores, writer, log, pace, space, this.damagedSegments, marked);
+        this.checkpoint = new Checkpoint(stores, writer, log, pace, space, this.damagedSegments, checkpointed);
         this.quiet = new QuietTime(writer);
         this.compaction = new HintCompaction(stores, writer, pace, space);
         stores.states().bulk().checkpointedBy(this::checkpointNow);

@@ -12,9 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reclaims the space of delivered and replaced hints, by replacing the hint file with a copy of its live data. The
- * checkpoints' thread decides when, and the copy runs in a thread of its own, so that neither waits for the other. The
- * threshold is higher while clients write, unless the disk is nearly full. When clients are quiet, this class also
+ * Reclaims the space of delivered and replaced hints, by rewriting the hint file with only its live data. The
+ * checkpoints' thread decides when, and the rewrite runs in a thread of its own, so that neither waits for the other.
+ * The threshold is higher while clients write, unless the disk is nearly full. When clients are quiet, this class also
  * deletes the files that the commit log keeps for reuse.
  */
 final class HintCompaction {

@@ -26,11 +26,11 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that maintains the partition files: it merges runs, converts old files, and gives space
+ * The thread that maintains the partition files: it merges SSTables, converts old files, and gives space
  * back by copying the live data to a new file. Checkpoints go on flushing meanwhile, also to the same file. An
  * <em>old</em> file has the B-tree of an earlier release.
  *
- * <p>A long task lets much smaller merges go first, in any file, so that runs do not pile up behind it.
+ * <p>A long task lets much smaller merges go first, in any file, so that SSTables do not pile up behind it.
  */
 public final class Compactor {
     private static final System.Logger LOG = System.getLogger(Compactor.class.getName());
@@ -105,7 +105,7 @@ public final class Compactor {
                 BackgroundWork.COPIES, given.of(BackgroundWork.COPIES));
     }
 
-    /** Why the commit log must pause for a moment, so that merges or a copy can catch up; null if it need not. */
+    /** Why the commit log must pause for a moment, so that merges or a rewrite can catch up; null if it need not. */
     public @Nullable LogPause logPause() {
         return pace.throttle() > 0 && pace.holdsLogBack(System.nanoTime()) ? pace.reason() : null;
     }
@@ -212,7 +212,7 @@ public final class Compactor {
         return partition >= 0;
     }
 
-    /** Runs the most urgent merge or copy. Returns false if none is due. */
+    /** Runs the most urgent merge or rewrite. Returns false if none is due. */
     private boolean next(SpaceLimit usual) throws IOException {
         DiskBudget budget = space.measure();
         boolean isFull = space.isFull();
@@ -252,7 +252,7 @@ public final class Compactor {
         /**
          * @param task the outermost one, which began with {@code mergeRoom}
          * @param current the one that these steps belong to, of {@code bytes}
-         * @param reservedBytes the output of all unfinished merges. The disk's budget knows only that of a copy
+         * @param reservedBytes the output of all unfinished merges. The disk's budget knows only that of a rewrite
          */
         Steps(
                 PartitionCompaction.Task task,
@@ -293,7 +293,7 @@ public final class Compactor {
         private void yieldTo(int other, long mergeBytes) {
             turnBytes = Math.min(mergeBytes / LONGER_TIMES, MAX_TURN_BYTES);
             try {
-                PartitionCompaction.Task merge = new PartitionCompaction.Task(other, /* isCopy= */ false);
+                PartitionCompaction.Task merge = new PartitionCompaction.Task(other, /* isRewrite= */ false);
                 compaction.mergeTier(other, new Steps(task, mergeRoom, merge, mergeBytes, reservedBytes + mergeBytes));
                 merges.incrementAndGet();
                 pace.restAfterFile();

@@ -6,8 +6,8 @@ package dev.gramme.storage.compaction;
  * @param reads from these files and the hint file, apart from those of the scrub
  * @param readBytes the size of those reads
  * @param sstables in all files
- * @param merges how many have finished, including the copies of whole files that free space
- * @param backlogBytes of the runs that are due for a merge
+ * @param merges how many have finished, including the rewrites of whole files that free space
+ * @param backlogBytes of the SSTables that are due for a merge
  * @param throttle the share of the time for which the commit log pauses so that merges can catch up, from 0 to 1
  * @param oldFiles that still have the layout of an earlier release
  */

@@ -9,14 +9,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances clients against the {@link Compactor}, the thread that merges the sorted runs (SSTables) which writes add to
- * each partition's file. Too many runs slow reads down. There are three stages. While merges keep up, they pause
+ * Balances clients against the {@link Compactor}, the thread that merges the SSTables which writes add to
+ * each partition's file. Too many SSTables slow reads down. There are three stages. While merges keep up, they pause
  * whenever clients need the disk. When they fall behind, they stop pausing. When they fall further behind, the commit
  * log pauses for a growing share of the time, so that writers slow down gradually.
  *
- * <p>The backlog is measured as the number of overlapping runs that wait for a merge, in the worst file. The runs
- * written while a partition arrives from another node cover different tokens and don't overlap, so they do not slow
- * clients down. Nor do the runs that are being merged, however long that takes.
+ * <p>The backlog is measured as the number of overlapping SSTables that wait for a merge, in the worst file. The
+ * SSTables written while a partition arrives from another node cover different tokens and don't overlap, so they do not
+ * slow clients down. Nor do the SSTables that are being merged, however long that takes.
  */
 final class MergePace {
     private static final int HURRY_SSTABLES = MergePolicy.TIER_SSTABLES * 3 / 2;
@@ -42,10 +42,10 @@ final class MergePace {
     }
 
     /**
-     * Copies that free space go through the same stages as merges.
+     * Rewrites that free space go through the same stages as merges.
      *
      * @param isUrgent whether garbage piles up, or the disk is short of space
-     * @param tightnessNow from 0 to 1: how close writers are to being refused before the copy in progress ends
+     * @param tightnessNow from 0 to 1: how close writers are to being refused before the rewrite in progress ends
      */
     void setSpace(boolean isUrgent, double tightnessNow) {
         isSpaceUrgent = isUrgent;
@@ -55,8 +55,8 @@ final class MergePace {
     /**
      * Describes the task in progress.
      *
-     * @param dueSstables the overlapping runs that are due for a merge in its file, including its own
-     * @param rewrite null unless the task is a copy
+     * @param dueSstables the overlapping SSTables that are due for a merge in its file, including its own
+     * @param rewrite null unless the task is a rewrite
      */
     void setTask(int dueSstables, @Nullable RunningRewrite rewrite) {
         isTaskUrgent = dueSstables >= HURRY_SSTABLES || (rewrite != null && rewrite.isCatchingUp());

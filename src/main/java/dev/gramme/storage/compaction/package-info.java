@@ -1,5 +1,5 @@
 /**
- * Schedules the merges and copies of all partition files, in one thread ({@link Compactor}). Reads and flushes go on
+ * Schedules the merges and rewrites of all partition files, in one thread ({@link Compactor}). Reads and flushes go on
  * meanwhile. {@link MergePace} keeps the backlog bounded, and {@code partition.files} does the work on each file.
  *
  * <p>For example, a bulk load makes checkpoints flush partition 7 again and again. At first its merges pause whenever

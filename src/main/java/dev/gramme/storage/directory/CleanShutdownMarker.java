@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Identifies the file {@code closed}, which a clean shutdown leaves, so that the next start can tell it from a copy.
- * All parts are empty if there is no such file, or if the file system does not know them; then the mark matches none.
+ * All parts are empty if there is no such file, or if the file system does not know them; then the marker matches none.
  *
  * @param inode the file's inode
  * @param changed when the inode last changed, in nanoseconds
@@ -43,7 +43,7 @@ record CleanShutdownMarker(String inode, String changed, String born) {
                 : String.valueOf(time);
     }
 
-    /** This mark as the file {@code identity} keeps it; empty if it can match none. */
+    /** This marker as the file {@code identity} keeps it; empty if it can match none. */
     String text() {
         return inode.isEmpty() ? "" : String.join(SEPARATOR, inode, changed, born);
     }

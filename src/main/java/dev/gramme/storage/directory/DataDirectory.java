@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The inode and the change time match: the node continues with its actors.
- *   <li>There is no mark of a clean shutdown: the node was killed. It gets new actors.
+ *   <li>There is no marker of a clean shutdown: the node was killed. It gets new actors.
  *   <li>Only the change time differs: somebody changed the owner or the permissions of the files. The node gets new
  *       actors.
  *   <li>It is another file: the directory was copied, or restored from a backup, and other nodes may hold newer writes.
@@ -47,7 +47,7 @@ public final class DataDirectory implements AutoCloseable {
     public static final String LAST_BACKUP = "last-backup";
 
     private static final String IDENTITY_COPY = "identity.copy";
-    /** The shutdown mark of an identity that was read from its copy. It matches no file. */
+    /** The shutdown marker of an identity that was read from its copy. It matches no file. */
     private static final String FROM_COPY = "unknown";
 
     /** Files that an interrupted first start may leave, a key made before it, and what file systems put there. */
@@ -164,9 +164,9 @@ public final class DataDirectory implements AutoCloseable {
             CleanShutdownMarker marker = CleanShutdownMarker.of(root.resolve("closed"));
             clean = marker.matches(found.shutdownMarker());
             stoppedMicros = clean ? marker.microsUntil(Instant.now()) : 0;
-            // After a crash the identity's shutdown mark is empty, and neither branch applies.
+            // After a crash the identity's shutdown marker is empty, and neither branch applies.
             if (found.shutdownMarker().equals(FROM_COPY)) {
-                // The identity was damaged or missing, and its copy may be older. Nobody knows how the last run ended.
+                // The identity was damaged or missing, and its copy may be older. Nobody knows how the last boot ended.
                 IncompletePartitionsFile.createWithAll(root, settings.partitions());
             } else if (!found.shutdownMarker().isEmpty() && !marker.isSameFile(found.shutdownMarker())) {
                 // The node was shut down cleanly, but "closed" is missing or is another file, which no crash can cause.
@@ -175,8 +175,8 @@ public final class DataDirectory implements AutoCloseable {
             }
             next = found.with(clean ? found.actors() : newActors, "");
         }
-        // First the identity, then the mark: the new identity ignores a mark that a crash leaves behind. The old
-        // identity without its mark would look like a copied directory.
+        // First the identity, then the marker: the new identity ignores a marker that a crash leaves behind. The old
+        // identity without its marker would look like a copied directory.
         writeIdentity(root, next);
         // After the identity. If a crash left these folders without one, the next start would refuse the directory as
         // somebody else's.
@@ -241,7 +241,8 @@ public final class DataDirectory implements AutoCloseable {
                             + ", which no released Gramme wrote. If the other replicas are intact, move the directory aside: the node then rebuilds from them.");
         }
         DirectoryIdentity found = DirectoryIdentity.decode(content, newLogSecret);
-        // The copy may be older. A mark that matches no file leads to new actors, and makes all partitions incomplete.
+        // The copy may be older. A marker that matches no file leads to new actors, and makes all partitions
+        // incomplete.
         return isCopy ? found.with(found.actors(), FROM_COPY) : found;
     }
 

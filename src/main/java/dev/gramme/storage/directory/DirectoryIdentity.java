@@ -12,8 +12,8 @@ import java.util.Map;
  *
  * @param partitions Q
  * @param logSalt the secret by which the commit log tells its own writes from values that look like them
- * @param shutdownMarker identifies the file that the last clean shutdown left ({@link CleanShutdownMarker}); empty while
- *     the node runs, and so after a crash
+ * @param shutdownMarker identifies the file that the last clean shutdown left ({@link CleanShutdownMarker}); empty
+ *     while the node runs, and so after a crash
  */
 public record DirectoryIdentity(
         String cluster, String node, int partitions, LogSalt logSalt, Actors actors, String shutdownMarker) {
@@ -25,10 +25,10 @@ public record DirectoryIdentity(
      * <p>Format 9 has log segments of format 6, whose frames bear a salt made of {@code log-secret}. Format 10 has
      * states that version 6 of the messages between nodes can't express ({@link dev.gramme.protocol.codec.StateCodec}).
      * Format 11 has an index in each partition's file, which finds keys by bucket and name. In format 12 a file may be
-     * a copy, whose versions count on from the original's, and {@code checkpoint} says which log segments each file
+     * a rewrite, whose versions count on from the original's, and {@code checkpoint} says which log segments each file
      * needs. Format 13 has states whose contexts name long ranges of versions, and {@code checkpoint} names the valid
      * version of each file, and where it lies. Formats from 14 on may hold whatever messages of the same format carry.
-     * Format 15 stores partitions as sorted runs.
+     * Format 15 stores partitions as SSTables.
      */
     public static final int FORMAT = 17;
 

@@ -104,7 +104,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         return listed;
     }
 
-    /** Creates a file that lists every partition, in place of one that may be there, whose marks of damage it keeps. */
+    /** Creates a file that lists every partition, in place of one that may be there, whose damage flags it keeps. */
     public static IncompletePartitionsFile createWithAll(Path root, int partitions) throws IOException {
         return createWithAll(root, partitions, /* isCopy= */ false);
     }
@@ -126,7 +126,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
                     .filter(partition -> isCopy && (!before.isIncomplete(partition) || before.isOnlyCopied(partition)))
                     .forEach(created.copied::add);
         } catch (DamagedFileException noneToKeep) {
-            // The old file is missing or damaged, so it has no marks of damage to keep. The other owners know whether a
+            // The old file is missing or damaged, so it has no damage flags to keep. The other owners know whether a
             // partition is lost, and tell this node at the end of its rebuild.
         }
         created.rewrite();
@@ -198,7 +198,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
             return;
         }
         boolean isChanged = isDamaged ? damaged.add(partition) : damaged.remove(partition);
-        // If a rebuild clears the mark of damage, the partition is still incomplete. The mark can then leave the file
+        // If a rebuild clears the damage flag, the partition is still incomplete. The flag can then leave the file
         // later, together with the partition, which saves an fsync for each.
         boolean mustWrite = isDamaged ? hasUnwrittenDamage() : isChanged && loss == NONE;
         if (mustWrite) {

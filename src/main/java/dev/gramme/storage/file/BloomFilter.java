@@ -4,7 +4,9 @@ import dev.gramme.model.version.Hashes;
 
 /** A Bloom filter over tokens, with double hashing. About one absent token in 270 passes it. */
 public final class BloomFilter {
-    /** The most tokens in one filter. A larger run has several, so that each takes little memory to write or read. */
+    /**
+     * The most tokens in one filter. A larger SSTable has several, so that each takes little memory to write or read.
+     */
     public static final int MAX_TOKENS = 2_048;
 
     private static final int BITS_PER_TOKEN = 12;

@@ -4,8 +4,8 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import java.nio.file.Path;
 
 /**
- * A failure to open or read one MVStore file, which says which file it was. A compaction works on a file and its copy
- * at once, and must not take a failure of the copy for damage in the original.
+ * A failure to open or read one MVStore file, which says which file it was. A compaction works on a file and its
+ * rewrite at once, and must not take a failure of the rewrite for damage in the original.
  */
 public final class BrokenFileException extends StoreBrokenException {
     private final transient Path file;

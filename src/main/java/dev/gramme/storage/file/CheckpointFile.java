@@ -15,20 +15,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The file {@code checkpoint}, called the <em>mark</em>, from which recovery starts. It says which log segments are
- * still needed, and which version of each partition's file is valid. Each of these versions was fsynced before the mark
- * was written. After a power failure a file may hold parts of later versions. A start ignores these, and reads the
- * changes from the log.
+ * The file {@code checkpoint}, from which recovery starts. It says which log segments are still needed, and which
+ * version of each partition's file is valid. Each of these versions was fsynced before this file was written. After a
+ * power failure a data file may hold parts of later versions. A start ignores these, and reads the changes from the
+ * log.
  *
- * <p>The mark also keeps the fences. They contain a time, and a backup from before the <em>restore fence</em> is
+ * <p>It also keeps the fences. They contain a time, and a backup from before the <em>restore fence</em> is
  * refused, because it could bring deleted values back. Internal purges don't raise it, because they remove nothing that
  * a client wrote.
  *
  * @param needed the log segments that may have something that the files do not
  * @param fileVersions by partition, the version of its file. The number of the hint file follows that of the last
  *     partition
- * @param namesAllFiles whether files that the mark doesn't name can be ignored. Older releases left out some valid
- *     files
+ * @param namesAllFiles whether files that the checkpoint file doesn't name can be ignored. Older releases left out some
+ *     valid files
  * @param purgedFences by partition, without those that are 0
  * @param promisedFences by partition, without those that are 0
  * @param restoreFences the same without the promises for internal purges
@@ -55,7 +55,7 @@ public record CheckpointFile(
             new TreeMap<>(),
             new TreeMap<>());
 
-    /** Returns the mark with these files added, as valid files of an unknown version. */
+    /** Returns the checkpoint file with these files added, as valid files of an unknown version. */
     public CheckpointFile withFiles(Collection<Integer> files) {
         SortedMap<Integer, StateFile.FileVersion> all = new TreeMap<>(fileVersions);
         files.forEach(file -> all.putIfAbsent(file, StateFile.FileVersion.UNKNOWN));
@@ -87,7 +87,7 @@ public record CheckpointFile(
     }
 
     /**
-     * Reads the mark; {@link #NONE} if there is no such file.
+     * Reads the checkpoint file; {@link #NONE} if there is no such file.
      *
      * @throws DamagedFileException if the file is damaged
      */

@@ -5,50 +5,54 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps commits from overwriting what a start after a crash needs. Each commit to a partition's file or the hint file
- * (both H2 MVStores) makes a new version of it. The checkpoint's mark names one version of each file. A start goes back
- * to that version, and replays what came later from the commit log. It ignores a file that the mark does not name,
- * because the log has all of it. So a power failure may interrupt any commit, as long as the commit overwrites no page
- * of the marked version.
+ * (both H2 MVStores) makes a new version of it. The checkpoint file names one version of each of them. A start goes
+ * back to that version, and replays what came later from the commit log. It ignores a file that the checkpoint file
+ * does not name, because the log has all of it. So a power failure may interrupt any commit, as long as the commit
+ * overwrites no page of the checkpointed version.
  *
  * <p>Files are numbered by partition, and the hint file has the number Q. Thread-safe.
  */
 public final class CheckpointedVersions {
-    /** With more commits since the marked version, their old pages would take much room. */
+    /** With more commits since the checkpointed version, their old pages would take much room. */
     private static final int MOST_COMMITS = 64;
 
     /**
-     * By file, the marked version. Null until this process has written a mark: the one on the disk may be from an older
-     * release.
+     * By file, the checkpointed version. Null until this process has written a checkpoint file: the one on the disk may
+     * be from an older release.
      */
     private volatile @Nullable SortedMap<Integer, StateFile.FileVersion> checkpointed;
 
     private volatile Runnable writer = () -> {};
     private volatile boolean reusesYoungPages;
 
-    /** @param writer writes the mark again and calls {@link #written}; throws a RuntimeException if that fails */
+    /**
+     * @param writer writes the checkpoint file again and calls {@link #written}; throws a RuntimeException if that
+     * fails
+     */
     public void writtenBy(Runnable writer) {
         this.writer = writer;
     }
 
-    /** Writes the mark now, so that it names the last commit of each file. */
+    /** Writes the checkpoint file now, so that it names the last commit of each file. */
     public void write() {
         writer.run();
     }
 
-    /** The mark on the disk names these versions now. */
+    /** The checkpoint file on the disk names these versions now. */
     public void written(SortedMap<Integer, StateFile.FileVersion> versions) {
         checkpointed = versions;
     }
 
-    /** Whether the mark on the disk may name a version of the file. */
+    /** Whether the checkpoint file on the disk may name a version of the file. */
     public boolean mayName(int number) {
         SortedMap<Integer, StateFile.FileVersion> now = checkpointed;
         return now == null || now.containsKey(number);
     }
 
     /**
-     * Protects the marked version of a file from the next commit. If the mark has none that is in this file, because a
-     * copy has taken its place or an older release has written it, the mark is written first.
+     * Protects the checkpointed version of a data file from the next commit. The data file may not contain that
+     * version, because a rewrite has taken its place or an older release has written it. Then the checkpoint file is
+     * written first.
      *
      * @param number of the file, as in {@code checkpoint}
      */
@@ -69,12 +73,15 @@ public final class CheckpointedVersions {
         reusesYoungPages = true;
     }
 
-    /** Whether the next commit may go ahead without a new mark, given the file's marked version, if it has one. */
+    /**
+     * Whether the next commit may go ahead without a new checkpoint file, given the file's checkpointed version, if it
+     * has one.
+     */
     private static boolean isUsable(StateFile.@Nullable FileVersion version, StateFile file) {
         if (version == null) {
-            // The mark does not name this file, but another thread may be writing one that names any version so far, so
-            // all are kept. That is not enough for a copy: the named version may belong to the file that it has
-            // replaced.
+            // The checkpoint file does not name this file, but another thread may be writing one that names any version
+            // so far, so all are kept. That is not enough for a rewrite: the named version may belong to the file that
+            // it has replaced.
             return !file.isCopy() && file.commits() < MOST_COMMITS;
         }
         long commits = file.fileVersion().version() - version.version();

@@ -5,10 +5,10 @@ import java.util.concurrent.locks.StampedLock;
 import java.util.function.Supplier;
 
 /**
- * Caches the Bloom filters of all partition files. Each sorted run in a file has such filters over its keys' tokens, so
- * that a read can skip the run. They lie in a ring buffer of large arrays, so that the garbage collector has no objects
- * to trace. A new filter overwrites the oldest ones; their handles then answer {@code NOT_CACHED}, and the caller reads
- * and adds the filter again. Thread-safe.
+ * Caches the Bloom filters of all partition files. Each SSTable in a file has such filters over its keys' tokens, so
+ * that a read can skip the SSTable. They lie in a ring buffer of large arrays, so that the garbage collector has no
+ * objects to trace. A new filter overwrites the oldest ones; their handles then answer {@code NOT_CACHED}, and the
+ * caller reads and adds the filter again. Thread-safe.
  */
 public final class FilterCache {
     /** The handle of no filter. */

@@ -30,7 +30,7 @@ public final class IndexKeys {
         int bucketEnd = StateKeys.indexOfZero(rowKey, StateKeys.TOKEN_BYTES);
         for (int i = StateKeys.TOKEN_BYTES; i < bucketEnd; i++) {
             if (rowKey[i] == Key.RECORD_MARKER) {
-                // This mark behind the bucket means that the key has a sort key. Then the name is joined already.
+                // This marker behind the bucket means that the key has a sort key. Then the name is joined already.
                 return join(rowKey, StateKeys.TOKEN_BYTES, i, rowKey, bucketEnd + 1);
             }
         }

@@ -3,7 +3,7 @@ package dev.gramme.storage.file;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The disk space that a copy in progress has taken, and will still take. Thread-safe. */
+/** The disk space that a rewrite in progress has taken, and will still take. Thread-safe. */
 public final class RewriteRoom {
     public record Use(long writtenBytes, long leftBytes) {}
 
@@ -11,9 +11,9 @@ public final class RewriteRoom {
 
     private volatile @Nullable Rewrite running;
 
-    /** {@link #release} must follow, before the copy is renamed. */
-    public void reserve(Path copy, long expectedBytes) {
-        running = new Rewrite(copy, expectedBytes);
+    /** {@link #release} must follow, before the rewrite is renamed. */
+    public void reserve(Path newPath, long expectedBytes) {
+        running = new Rewrite(newPath, expectedBytes);
     }
 
     public void release() {

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It has two uses. The hints, and partitions from before version 15 of the data directory's format, are checksummed
  * states in its own B-tree ({@link #read}, {@link #put}). Newer partitions leave that B-tree empty, and keep their
- * sorted runs in further maps of the same file ({@link #pagedMap}).
+ * SSTables in further maps of the same file ({@link #pagedMap}).
  *
  * <p>Each commit makes a new <em>version</em> and leaves obsolete pages behind. To free their space, the file is
- * replaced by a <em>copy</em> of its live data, whose version numbers continue those of the original.
+ * <em>rewritten</em> with only its live data. The new file's version numbers continue those of the original.
  */
 public final class StateFile {
     /** States of this size and above are stored apart. */
@@ -81,7 +81,7 @@ public final class StateFile {
 
     /**
      * Opens the file at a version, without what was written later. If the file does not have that version, opens the
-     * newest that there is: a copy may have taken the file's place since, or the file is damaged. Nobody knows then
+     * newest that there is: a rewrite may have taken the file's place since, or the file is damaged. Nobody knows then
      * whether that was fsynced.
      *
      * @param name by which H2 opens {@code file}
@@ -115,8 +115,8 @@ public final class StateFile {
                 if (StoreFailure.of(foreign) != StoreFailure.DAMAGED) {
                     throw foreign;
                 }
-                // The bytes at that block are wrong, but a copy may have replaced the file since the version was noted.
-                // Open the newest version instead. If the file is damaged, that shows again.
+                // The bytes at that block are wrong, but a rewrite may have replaced the file since the version was
+                // noted. Open the newest version instead. If the file is damaged, that shows again.
             }
         }
         return open(file, name, 0, cacheMegabytes, pageBytes, map, buffers);

@@ -18,10 +18,10 @@ import java.util.Arrays;
  * with a sort key:     token  "orders/256"  0  name  0 1  sort key
  * </pre>
  *
- * <p>In the second form, each zero within the name is written as the bytes 0 255. The slash is {@link Key#RECORD_MARKER},
- * and 256 is Q, the number of partitions, in decimal digits. Q is stored because the token of such a key depends on it.
- * Below, "bucket" and "name" mean all that stands before and after the first zero that follows the token, except in
- * {@link #bucket} and {@link #bucketEnd}, which stop at the slash.
+ * <p>In the second form, each zero within the name is written as the bytes 0 255. The slash is
+ * {@link Key#RECORD_MARKER}, and 256 is Q, the number of partitions, in decimal digits. Q is stored because the token
+ * of such a key depends on it. Below, "bucket" and "name" mean all that stands before and after the first zero that
+ * follows the token, except in {@link #bucket} and {@link #bucketEnd}, which stop at the slash.
  *
  * <p>Neither a bucket nor a node id has a zero byte, so a zero ends each. As zero is the lowest byte, a bucket sorts
  * before longer ones that begin with it. So the partition files hold keys in the order of {@link Key#compareTo}, token

@@ -12,7 +12,8 @@ import java.nio.file.Path;
  * @param disk the file operations, which tests replace by failing ones
  * @param unavailableFiles lists the files that can't be used now, but are not known to be damaged
  * @param buffers the shared write buffer, and the counts of bytes read and written
- * @param checkpointed the version of each file to which a start after a crash returns, and which must not be overwritten
+ * @param checkpointed the version of each file to which a start after a crash returns, and which must not be
+ *     overwritten
  * @param filters the cache of the partition files' Bloom filters
  */
 public record StorageContext(

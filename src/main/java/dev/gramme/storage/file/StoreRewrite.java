@@ -6,14 +6,16 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * The conventions for the copies by which data files are compacted. MVStore never changes a page in place, so a file
- * accumulates obsolete pages, which a copy leaves out.
+ * The conventions for the rewrites by which data files are compacted. MVStore never changes a page in place, so a file
+ * accumulates obsolete pages, which a rewrite leaves out.
  */
 public final class StoreRewrite {
-    /** The suffix of a copy's file name. A start deletes those that a crash has left. */
+    /** The suffix of a rewrite's file name. A start deletes those that a crash has left. */
     public static final String SUFFIX = ".new";
 
-    /** The versions of an unfinished copy are negative, so that none can be mistaken for a version of the original. */
+    /**
+     * The versions of an unfinished rewrite are negative, so that none can be mistaken for a version of the original.
+     */
     public static final StateFile.FileVersion UNFINISHED = new StateFile.FileVersion(Integer.MIN_VALUE, 0, 0);
 
     /** Freeing less is not worth an fsync. */
@@ -21,17 +23,17 @@ public final class StoreRewrite {
 
     private StoreRewrite() {}
 
-    /** The path for a copy of {@code file}. */
+    /** The path for a rewrite of {@code file}. */
     public static Path of(Path file) {
         return file.resolveSibling(file.getFileName() + SUFFIX);
     }
 
-    /** Whether a file is {@code times} as large as its live data, and a copy frees enough. */
+    /** Whether a file is {@code times} as large as its live data, and a rewrite frees enough. */
     public static boolean isWorthwhile(long bytes, long neededBytes, double times) {
         return bytes > times * neededBytes && bytes - neededBytes >= LEAST_FREED_BYTES;
     }
 
-    /** Lets a copy continue, part by part. */
+    /** Lets a rewrite continue, part by part. */
     @FunctionalInterface
     public interface Pace {
         /**

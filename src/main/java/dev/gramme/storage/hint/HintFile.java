@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * damaged file is quarantined, and replaced by an empty one. Read repair and anti-entropy make up for the lost hints,
  * except for writes that no owner has.
  *
- * <p>A checkpoint saves the file's valid version in its mark, and a start after a crash opens that version. Any thread
+ * <p>The checkpoint file names this file's valid version, and a start after a crash opens that version. Any thread
  * may read; this object's lock guards opening, writing and closing.
  */
 public final class HintFile {
@@ -56,7 +56,9 @@ public final class HintFile {
 
     /** The compaction in progress. */
     private @Nullable HintRewrite rewrite;
-    /** Lets checkpoints and the parts of a copy take turns. This object's lock, which is taken second, is not fair. */
+    /**
+     * Lets checkpoints and the parts of a rewrite take turns. This object's lock, which is taken second, is not fair.
+     */
     private final Lock turns = new ReentrantLock(/* fair= */ true);
 
     private final RewriteRoom rewriteRoom = new RewriteRoom();
@@ -234,7 +236,7 @@ public final class HintFile {
                     + ", and should have at least " + expected);
         }
         if (!found.equals(expected)) {
-            // The file is newer than expected: a copy has taken its place, or an older release has written it. That
+            // The file is newer than expected: a rewrite has taken its place, or an older release has written it. That
             // version may not be fsynced, so fsync it before it counts.
             file.fsync();
             validVersion = found;
@@ -287,10 +289,10 @@ public final class HintFile {
      */
     public synchronized void quarantine(StoreBrokenException broken) {
         close();
-        String fate;
+        String outcome;
         try {
             context.directory().requireMounted();
-            fate = Disk.exists(path)
+            outcome = Disk.exists(path)
                     ? "kept as " + context.directory().quarantine().move(path)
                     : "missing";
         } catch (IOException failure) {
@@ -300,7 +302,7 @@ public final class HintFile {
         liveBytes = 0;
         rows = 0;
         context.unavailableFiles().forget(path);
-        onDamage.accept(broken.getMessage() + " (the file is " + fate + ")");
+        onDamage.accept(broken.getMessage() + " (the file is " + outcome + ")");
     }
 
     /** Writes these changes to the file, and fsyncs them. */
@@ -324,8 +326,8 @@ public final class HintFile {
                     rewrite.changed(change.key(), hint);
                 }
             }
-            // Keeps the commit from overwriting the version that the mark names. The hint file's number there follows
-            // those of the partitions.
+            // Keeps the commit from overwriting the version that the checkpoint file names. The hint file's number
+            // there follows those of the partitions.
             context.checkpointed().beforeCommit(context.partitions(), file);
             validVersion = file.commit();
             measure(file);
@@ -364,7 +366,7 @@ public final class HintFile {
     }
 
     /**
-     * Replaces the file by a copy without its obsolete pages. Checkpoints wait for one part of it at most. Returns
+     * Rewrites the file without its obsolete pages. Checkpoints wait for one part of the rewrite at most. Returns
      * false if the file is closed, before or meanwhile, or if {@code pace} gave up. One thread at a time may call this.
      */
     @SuppressWarnings("try") // The blocks only need to be held.
@@ -400,11 +402,11 @@ public final class HintFile {
             turns.lock();
             try {
                 synchronized (this) {
-                    // A failed write closes the file, and may have left its changes in the copy.
+                    // A failed write closes the file, and may have left its changes in the new file.
                     if (open != file) {
                         return false;
                     }
-                    bytes = running.copyPart();
+                    bytes = running.rewritePart();
                     if (running.isComplete()) {
                         replace(file, running);
                         return true;
@@ -423,7 +425,8 @@ public final class HintFile {
         rewriteRoom.release();
         close(file);
         context.disk().replace(complete.path(), path);
-        // A power failure could still undo the rename. Make it durable before a mark can name the copy's version.
+        // A power failure could still undo the rename. Make it durable before a checkpoint file can name the new file's
+        // version.
         context.disk().fsyncDirectory(context.directory().root());
         validVersion = copied;
     }

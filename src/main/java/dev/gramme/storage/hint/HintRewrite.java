@@ -16,26 +16,26 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of the hint file that is being written, part by part in the order of the keys. Checkpoints go on between the
- * parts, and also apply their changes to the keys that the copy has passed. So the copy has nothing to catch up with
- * at its end. The lock of the {@link HintFile} guards it.
+ * A rewrite of the hint file that is being written, part by part in the order of the keys. Checkpoints go on between
+ * the parts, and also apply their changes to the keys that the rewrite has passed. So the rewrite has nothing to catch
+ * up with at its end. The lock of the {@link HintFile} guards it.
  */
 final class HintRewrite implements AutoCloseable {
     private static final int PART_BYTES = 1 << 20;
     /**
      * A part is larger by this many times what checkpoints have written since the last one. So however busy they are,
-     * they add only a fraction of the live data to the original before the copy ends.
+     * they add only a fraction of the live data to the original before the rewrite ends.
      */
     private static final int COPIED_PER_WRITTEN = 3;
 
     private final StateFile original;
     private final Path path;
-    private final StateFile copy;
+    private final StateFile newFile;
 
     /** The lowest key that is not copied yet; null when all are. */
     private byte @Nullable [] next = {};
 
-    /** A failure to follow a checkpoint, which must fail only the copy. */
+    /** A failure to follow a checkpoint, which must fail only the rewrite. */
     private @Nullable Throwable failure;
 
     private long writtenToOriginal;
@@ -46,14 +46,14 @@ final class HintRewrite implements AutoCloseable {
         this.path = StoreRewrite.of(original.file());
         // An earlier attempt may have left this file, and MVStore would open it and add to it.
         Files.deleteIfExists(path);
-        this.copy = StateFile.open(
+        this.newFile = StateFile.open(
                 path,
                 context.disk().storeName(path),
                 StateFile.FileVersion.UNKNOWN,
                 0,
                 HintFile.ROWS,
                 context.buffers());
-        copy.countOnFrom(StoreRewrite.UNFINISHED);
+        newFile.countOnFrom(StoreRewrite.UNFINISHED);
     }
 
     Path path() {
@@ -65,7 +65,7 @@ final class HintRewrite implements AutoCloseable {
     }
 
     /** Copies and fsyncs the next part. Returns its size. */
-    long copyPart() throws IOException {
+    long rewritePart() throws IOException {
         if (failure != null) {
             throw new IOException("a checkpoint could not write to " + path + ": " + failure, failure);
         }
@@ -88,17 +88,17 @@ final class HintRewrite implements AutoCloseable {
                         original.file(),
                         "has a state that does not match its digest at key " + StateFormat.fingerprint(next));
             }
-            copy.put(next, hint);
+            newFile.put(next, hint);
             bytes += next.length + hint.bytes().length;
         }
         commit();
         return bytes;
     }
 
-    /** Repeats a change of the original, if the copy has passed that key already. {@link #committed} must follow. */
+    /** Repeats a change of the original, if the rewrite has passed that key already. {@link #committed} must follow. */
     void changed(byte[] key, MemtableEntry hint) {
         if (next != null && Arrays.compareUnsigned(key, next) < 0) {
-            follow(() -> copy.put(key, hint));
+            follow(() -> newFile.put(key, hint));
         }
     }
 
@@ -117,25 +117,25 @@ final class HintRewrite implements AutoCloseable {
     }
 
     private void commit() {
-        copy.sealLargeStates();
-        copy.commit();
+        newFile.sealLargeStates();
+        newFile.commit();
     }
 
-    /** Fsyncs and closes the complete copy. Returns its version, which is later than that of the original. */
+    /** Fsyncs and closes the complete new file. Returns its version, which is later than that of the original. */
     StateFile.FileVersion finish() {
         StateFile.FileVersion last = original.fileVersion();
-        Invariants.check(copy.fileVersion().rows() == last.rows(), "a copy of the hints has all of them");
-        copy.countOnFrom(last);
-        StateFile.FileVersion copied = copy.commit();
-        copy.pointHeaderAtLastCommit();
-        copy.abandon();
+        Invariants.check(newFile.fileVersion().rows() == last.rows(), "a rewrite of the hints has all of them");
+        newFile.countOnFrom(last);
+        StateFile.FileVersion copied = newFile.commit();
+        newFile.pointHeaderAtLastCommit();
+        newFile.abandon();
         return copied;
     }
 
-    /** Deletes the copy, unless it has replaced the original. */
+    /** Deletes the new file, unless it has replaced the original. */
     @Override
     public void close() throws IOException {
-        copy.abandon();
+        newFile.abandon();
         Files.deleteIfExists(path);
     }
 }

@@ -31,7 +31,7 @@ public final class ReappearingHints {
     }
 
     /**
-     * Follows the changes of hints in a log record. Returns the callback to use for it, which calls {@code done} in the
+     * Follows the changes of hints in a log entry. Returns the callback to use for it, which calls {@code done} in the
      * end.
      */
     public PersistCallback follow(List<Mutation> logEntry, PersistCallback done) {

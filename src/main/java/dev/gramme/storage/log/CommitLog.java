@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The queue holds at most {@code maxQueuedMutations}, and {@code queuedBytes}. While the memtables take too much
  * memory, the thread pauses, so acknowledgements slow down until the queue is full.
  *
- * <p>Any thread may {@link #append} a log record. Callbacks run on the log's thread, and must not wait. A delta is
+ * <p>Any thread may {@link #append} a log entry. Callbacks run on the log's thread, and must not wait. A delta is
  * useless if the log refused its base, so the key's next state is then logged whole ({@link RefusedBases}).
  */
 public final class CommitLog implements AutoCloseable {
@@ -30,12 +30,12 @@ public final class CommitLog implements AutoCloseable {
     private static final int PROBE_MILLIS = 250;
 
     /**
-     * Log records up to this size may exceed the queue's limit by an eighth, so that large ones can't keep them out.
+     * Log entries up to this size may exceed the queue's limit by an eighth, so that large ones can't keep them out.
      */
     private static final int SMALL_BYTES = 16 << 10;
 
     /**
-     * An encoded log record. It does not refer to its mutations, or their values would take memory twice.
+     * An encoded log entry. It does not refer to its mutations, or their values would take memory twice.
      *
      * @param freesSpace whether a checkpoint that carries out the mutations frees space on the disk
      * @param bases the keys whose new states may become the base of a delta
@@ -73,10 +73,10 @@ public final class CommitLog implements AutoCloseable {
     private List<Entry> queue = new ArrayList<>();
     private int queuedMutations;
     private long queuedBytes;
-    /** Whether a log record was refused since the log's thread last took a group. */
+    /** Whether a log entry was refused since the log's thread last took a group. */
     private volatile boolean hasOverflowed;
 
-    /** Since when records have been waiting without any of them being written; 0 if none waits. */
+    /** Since when entries have been waiting without any of them being written; 0 if none waits. */
     private volatile long stalledSinceNanos;
 
     private boolean rollRequested;
@@ -108,7 +108,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Queues mutations for one log record. While the log is full, one that only drops partitions still goes into the
+     * Queues mutations for one log entry. While the log is full, one that only drops partitions still goes into the
      * space that the log leaves free, because the next checkpoint then deletes their files.
      *
      * @return false if the queue is full. Then {@code done} is never called
@@ -131,8 +131,8 @@ public final class CommitLog implements AutoCloseable {
         synchronized (lock) {
             long maxBytes = bytes <= SMALL_BYTES ? maxQueuedBytes + maxQueuedBytes / 8 : maxQueuedBytes;
             boolean fits = queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxBytes;
-            // While this record was being encoded, a full disk may have refused the base of one of its deltas. A replay
-            // could not apply that delta, so refuse this record too. An empty queue takes a record of any size.
+            // While this entry was being encoded, a full disk may have refused the base of one of its deltas. A replay
+            // could not apply that delta, so refuse this entry too. An empty queue takes an entry of any size.
             if (closing || (queuedMutations > 0 && !fits) || lacksBase(logEntry, bases)) {
                 refusedBases.refused(bases);
                 hasOverflowed = true;
@@ -161,7 +161,7 @@ public final class CommitLog implements AutoCloseable {
         return hasOverflowed && pause.get() != null;
     }
 
-    /** How long the log has had records and completed none, be it in a write, an fsync or a pause. Never blocks. */
+    /** How long the log has had entries and completed none, be it in a write, an fsync or a pause. Never blocks. */
     public long stalledNanos() {
         long sinceNanos = stalledSinceNanos;
         return sinceNanos == 0 ? 0 : System.nanoTime() - sinceNanos;
@@ -274,7 +274,7 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Why the queued records must wait; null if there are none, or if they need not. */
+    /** Why the queued entries must wait; null if there are none, or if they need not. */
     private @Nullable LogPause pauseOfQueue() {
         return queue.isEmpty() || closing || !writer.isWritable() ? null : pause.get();
     }
@@ -343,7 +343,7 @@ public final class CommitLog implements AutoCloseable {
             reportStatus();
             for (; reported < group.size(); reported++) {
                 Entry entry = group.get(reported);
-                // On a full disk, each record that only drops partitions gets a second try, in the reserved space.
+                // On a full disk, each entry that only drops partitions gets a second try, in the reserved space.
                 report(entry, full && entry.freesSpace() ? commit(List.of(entry), true) : outcome);
             }
         } finally {

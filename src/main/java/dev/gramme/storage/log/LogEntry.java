@@ -33,7 +33,7 @@ public record LogEntry(List<Mutation> mutations, List<MemtableEntry> states) {
         return false;
     }
 
-    /** Returns the record with whole states in place of deltas. */
+    /** Returns the entry with whole states in place of deltas. */
     public LogEntry whole() {
         List<Mutation> whole = mutations.stream()
                 .map(each -> each instanceof Mutation.SetState set

@@ -21,9 +21,9 @@ import java.util.zip.CRC32C;
  * the segment's salt again (8). The payload is a list of mutations. A crash may tear a frame, but its checksum then
  * fails, so a frame is replayed as a whole or not at all.
  *
- * <p>After each fsync, an <em>fsync mark</em> follows the last frame: a frame header with length 0 and number 0. It
- * vouches for the last frames until the next frame overwrites it. The mark itself is not fsynced, so it may be missing,
- * and versions before 0.5 wrote none.
+ * <p>After each fsync, an <em>fsync marker</em> follows the last frame: a frame header with length 0 and number 0. It
+ * vouches for the last frames until the next frame overwrites it. The marker itself is not fsynced, so it may be
+ * missing, and versions before 0.5 wrote none.
  *
  * <p>The salt tells frames from values, which lie in the log as clients sent them. Behind a torn write, recovery
  * searches for the next whole frame; without the salt it could replay a value that was made to look like one. SQLite's
@@ -113,7 +113,7 @@ public final class LogFormat {
         out.putInt(start + FRAME_CRC_AT, crc(out, start + FRAME_NUMBER_AT, out.position() - start - FRAME_NUMBER_AT));
     }
 
-    /** Writes an fsync mark at {@code position}, if the disk allows it. Frame {@code forced} must be durable. */
+    /** Writes an fsync marker at {@code position}, if the disk allows it. Frame {@code fsynced} must be durable. */
     static void writeMarker(Disk.LogFile file, long position, long salt, long fsynced) {
         ByteBuffer marker = ByteBuffer.allocate(MARKER_BYTES).position(MARKER_BYTES);
         sealFrame(marker, 0, salt, 0, fsynced);
@@ -164,7 +164,7 @@ public final class LogFormat {
             return headerBytes == FRAME_HEADER_BYTES;
         }
 
-        /** Whether an fsync mark starts at {@code offset}. */
+        /** Whether an fsync marker starts at {@code offset}. */
         boolean isMarker(ByteBuffer in, int offset) {
             return hasSalt()
                     && in.limit() - offset >= MARKER_BYTES

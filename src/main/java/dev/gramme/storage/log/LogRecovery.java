@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * Replays the log after a start, and tells an unfinished write from damage.
  *
- * <p>Each frame and the {@linkplain LogFormat fsync mark} that is written behind the last one after an fsync say how
+ * <p>Each frame and the {@linkplain LogFormat fsync marker} that is written behind the last one after an fsync say how
  * far the log was fsynced when they were written. Frames that share an fsync can't vouch for each other, so recovery
  * searches everything behind a broken frame for proof that it was fsynced:
  *
@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  *   <li>Nothing says so: it is an unfinished write, and is cut off with all that follows.
  * </ul>
  *
- * <p>Frames are numbered consecutively across segments. The {@link LogEndMarker} shows whether whole segments were lost.
+ * <p>Frames are numbered consecutively across segments. The {@link LogEndMarker} shows whether whole segments were
+ * lost.
  */
 public final class LogRecovery {
     /** More frames than a log can have. It bounds the search for a whole frame behind a broken one. */
@@ -191,7 +192,7 @@ public final class LogRecovery {
         segment = number;
         fsyncedEnd = 0;
         int end = readFrames(file, in, last);
-        // An earlier segment was fsynced when it was finished, so it needs work only if more than the fsync mark
+        // An earlier segment was fsynced when it was finished, so it needs work only if more than the fsync marker
         // follows its frames.
         if (last || end + LogFormat.MARKER_BYTES < in.limit()) {
             settle(file, in, end);
@@ -229,7 +230,7 @@ public final class LogRecovery {
                 }
                 return offset;
             }
-            // A later frame or fsync mark proves that the broken frame was fsynced, so acknowledged writes are lost.
+            // A later frame or fsync marker proves that the broken frame was fsynced, so acknowledged writes are lost.
             // Report that, and go on at the next whole frame, if there is one.
             nextFrame = next < 0 ? remainder.fsyncedFrame() + 1 : in.getLong(next + LogFormat.FRAME_NUMBER_AT);
             reportDamage(

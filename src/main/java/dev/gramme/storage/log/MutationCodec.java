@@ -48,7 +48,7 @@ public final class MutationCodec {
 
     private MutationCodec() {}
 
-    /** Encodes the mutations of one log record, without copying large states. */
+    /** Encodes the mutations of one log entry, without copying large states. */
     public static Slices encode(LogEntry logEntry) {
         SliceWriter out = new SliceWriter();
         Iterator<MemtableEntry> states = logEntry.states().iterator();

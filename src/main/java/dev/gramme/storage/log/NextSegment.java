@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Creates the file of the commit log's next segment ahead of time, so that clients' writes don't wait for that. The log
  * normally fsyncs once per frame. The first frame of an unprepared file takes four fsyncs: the file, its directory, and
- * two to replace the end mark. This class does that work in advance.
+ * two to replace the end marker. This class does that work in advance.
  *
- * <p>The end mark ({@link LogEndMarker}) must never name a file that a crash can take away, or recovery would report
+ * <p>The end marker ({@link LogEndMarker}) must never name a file that a crash can take away, or recovery would report
  * damage. So it is raised after the new file is durable, and lowered before the file is deleted. Recovery itself
  * deletes a prepared segment that got no frames.
  *
@@ -30,7 +30,7 @@ final class NextSegment {
     private SpareSegments.@Nullable Blank file;
 
     /**
-     * Whether the log's thread is creating a segment itself. The following one must wait, because an end mark that
+     * Whether the log's thread is creating a segment itself. The following one must wait, because an end marker that
      * names it vouches for all earlier ones too.
      */
     private boolean isLogCreating;
@@ -98,7 +98,7 @@ final class NextSegment {
         return taken;
     }
 
-    /** The segment that the log's thread has begun is durable, and the end mark names it. */
+    /** The segment that the log's thread has begun is durable, and the end marker names it. */
     synchronized void created() {
         isLogCreating = false;
     }
@@ -161,7 +161,7 @@ final class NextSegment {
     }
 
     private void delete() throws IOException {
-        // The mark first: after a crash in between, it must not name a missing file.
+        // The marker first: after a crash in between, it must not name a missing file.
         endMarker.endBefore(number);
         spares.deleteUnused(LogFormat.file(directory, number));
     }

@@ -140,7 +140,8 @@ final class OpenSegment {
             growTo(target, end, frameBytes);
         }
         if (isNew) {
-            // The file's name must be durable before the end mark names it, or a crash could look like a lost segment.
+            // The file's name must be durable before the end marker names it, or a crash could look like a lost
+            // segment.
             if (!isPrepared) {
                 Disk.fsyncRealDirectory(directory);
                 endMarker.write(segment);
@@ -183,7 +184,7 @@ final class OpenSegment {
         Objects.requireNonNull(file).fsync();
     }
 
-    /** Notes that all frames are durable, and writes the fsync mark that tells recovery so. */
+    /** Notes that all frames are durable, and writes the fsync marker that tells recovery so. */
     void markFsynced() {
         fsyncedFrame = frame - 1;
         LogFormat.writeMarker(Objects.requireNonNull(file), position, segmentSalt, fsyncedFrame);
@@ -191,14 +192,14 @@ final class OpenSegment {
 
     /**
      * Removes what was written of a frame that found no room. The file stays if it has earlier frames, or if it was
-     * prepared, because the end mark names it then. Otherwise it is deleted, and the next frame creates it again.
+     * prepared, because the end marker names it then. Otherwise it is deleted, and the next frame creates it again.
      */
     void cutOff() throws IOException {
         Disk.LogFile open = file;
         if (open != null && (position > 0 || isPrepared)) {
             open.truncate(position);
             allocated = position;
-            // The failed frame began where the fsync mark was.
+            // The failed frame began where the fsync marker was.
             if (position > 0 && fsyncedFrame >= firstFrame) {
                 LogFormat.writeMarker(open, position, segmentSalt, fsyncedFrame);
             }

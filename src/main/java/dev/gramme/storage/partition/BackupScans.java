@@ -40,8 +40,8 @@ final class BackupScans {
         }
 
         @Override
-        public EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
-            return file.digests(firstRecord, token -> endsBefore(Key.positionBefore(token)));
+        public EntryCursor entriesOf(Snapshot file, byte[] firstRowKey) {
+            return file.digests(firstRowKey, token -> endsBefore(Key.positionBefore(token)));
         }
 
         @Override

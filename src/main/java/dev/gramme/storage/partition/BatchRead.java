@@ -49,9 +49,9 @@ final class BatchRead implements SearchedPartition {
     }
 
     @Override
-    public Iterator<Recent> recentByToken(byte[] firstRecord) {
+    public Iterator<Recent> recentByToken(byte[] firstRowKey) {
         return recent(
-                memtable.byToken().entries(firstRecord, false, MemtableEntry.HEADER_BYTES),
+                memtable.byToken().entries(firstRowKey, false, MemtableEntry.HEADER_BYTES),
                 header -> new MemtableEntry(header.value()).visibility() == Visibility.VISIBLE
                         ? null
                         : recent(header.key()));

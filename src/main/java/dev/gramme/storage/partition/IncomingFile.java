@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving side of a {@linkplain TransferredFiles transfer by file}. A new owner gets a whole partition this way, and
+ * The receiving side of a {@linkplain TransferredFiles file transfer}. A new owner gets a whole partition this way, and
  * writes the pieces into a temporary file. To install that, it first adds the states that this node has for the
  * partition, and then renames it over the partition's own file. After a crash, the next start deletes an unfinished
  * one.

@@ -29,8 +29,8 @@ final class LeafPageBuilder implements PartitionScan.PageBuilder<Message.Leaf> {
     }
 
     @Override
-    public EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
-        return file.digests(firstRecord, token -> endsBefore(Key.positionBefore(token)));
+    public EntryCursor entriesOf(Snapshot file, byte[] firstRowKey) {
+        return file.digests(firstRowKey, token -> endsBefore(Key.positionBefore(token)));
     }
 
     @Override

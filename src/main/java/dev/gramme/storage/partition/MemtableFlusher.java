@@ -35,7 +35,7 @@ public final class MemtableFlusher {
     private final Object[] flushLocks;
     /** By partition, the purged fence of what its file holds. */
     private final AtomicLongArray flushedFences;
-    /** By partition, the purged fence in the checkpoint's mark on the disk. */
+    /** By partition, the purged fence in the checkpoint file on the disk. */
     private final AtomicLongArray markedFences;
 
     /** The partitions whose files the last checkpoints could not use. */
@@ -43,7 +43,7 @@ public final class MemtableFlusher {
 
     private volatile boolean isRepeating;
 
-    /** @param purgedFences by partition, as the checkpoint's mark has them; without those that are 0 */
+    /** @param purgedFences by partition, as the checkpoint file has them; without those that are 0 */
     MemtableFlusher(PartitionFiles files, PartitionMemtable[] memtables, SortedMap<Integer, PurgeFence> purgedFences) {
         this.files = files;
         this.memtables = memtables;
@@ -129,8 +129,8 @@ public final class MemtableFlusher {
     /**
      * Writes the partition's memtable to its file, and fsyncs it.
      *
-     * @return false if something must wait for a later checkpoint: for the log's answer about a drop, or for the mark
-     *     to have the purged fence
+     * @return false if something must wait for a later checkpoint: for the log's answer about a drop, or for the
+     *     checkpoint file to have the purged fence
      * @throws RuntimeException from MVStore, if the file can't be written. Then the memtable keeps everything
      */
     public boolean flush(int partition) {
@@ -169,8 +169,8 @@ public final class MemtableFlusher {
         PartitionMemtable memtable = memtables[partition];
         // Read after the freeze, so that it covers all purges among the frozen states.
         PurgeFence purgedFence = layer.purgedFence();
-        // A purge has come since the mark was written. The file must not forget its keys yet, so wait for a mark that
-        // has its fence.
+        // A purge has come since the checkpoint file was written. The partition's file must not forget the purged keys
+        // yet, so wait until the checkpoint file has the fence.
         if (!layer.hidesFile() && purgedFence.isNewerThan(PurgeFence.of(markedFences.get(partition)))) {
             return false;
         }
@@ -199,7 +199,7 @@ public final class MemtableFlusher {
      * Appends the partition's pending changes to the log again, because its file is unavailable. Waits until that is
      * fsynced.
      *
-     * @param log queues a record, and returns whether it has room
+     * @param log queues a log entry, and returns whether it has room
      * @return whether the file needs none of the log's older segments any more
      */
     public boolean repeat(int partition, BiPredicate<List<Mutation>, PersistCallback> log) {
@@ -230,14 +230,14 @@ public final class MemtableFlusher {
         files.quarantine().moveOutdated(partition);
     }
 
-    /** The purged fences for the checkpoint's mark, by partition, without those that are 0. */
+    /** The purged fences for the checkpoint file, by partition, without those that are 0. */
     public SortedMap<Integer, PurgeFence> purgedFences() {
         SortedMap<Integer, PurgeFence> fences = new TreeMap<>();
         for (int partition = 0; partition < memtables.length; partition++) {
             Layer layer = memtables[partition].top();
             PurgeFence flushed = PurgeFence.of(flushedFences.get(partition));
             boolean mayBeUndone = layer.hidesFile() && !layer.isReady();
-            // The fence of a drop that may still be undone must not reach the mark.
+            // The fence of a drop that may still be undone must not reach the checkpoint file.
             PurgeFence fence = mayBeUndone ? flushed : PurgeFence.max(flushed, layer.purgedFence());
             if (!fence.isNone()) {
                 fences.put(partition, fence);
@@ -246,15 +246,18 @@ public final class MemtableFlusher {
         return fences;
     }
 
-    /** The checkpoint's mark on the disk has these {@link #purgedFences}. */
-    public void marked(SortedMap<Integer, PurgeFence> fences) {
+    /** The checkpoint file on the disk has these {@link #purgedFences}. */
+    public void checkpointed(SortedMap<Integer, PurgeFence> fences) {
         for (int partition = 0; partition < memtables.length; partition++) {
             markedFences.set(
                     partition, fences.getOrDefault(partition, PurgeFence.NONE).value());
         }
     }
 
-    /** Whether the mark must be written before {@link #flush}, because it lacks the purged fence of this partition. */
+    /**
+     * Whether the checkpoint file must be written before {@link #flush}, because it lacks the purged fence of this
+     * partition.
+     */
     public boolean needsCheckpoint(int partition) {
         Layer layer = memtables[partition].top();
         return !layer.hidesFile() && layer.purgedFence().isNewerThan(PurgeFence.of(markedFences.get(partition)));

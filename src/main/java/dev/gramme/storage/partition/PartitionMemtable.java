@@ -50,8 +50,8 @@ public final class PartitionMemtable {
 
         /** The layer that was on top before; null once it is forgotten. */
         private @Nullable Layer below;
-        /** The states up to this sequence number belong to the same log record. If the drop is undone, so are they. */
-        private long sameRecord;
+        /** The states up to this sequence number belong to the same log entry. If the drop is undone, so are they. */
+        private long sameLogEntry;
 
         private Drop(Layer below, boolean quarantines, PurgeFence purgedFence) {
             this.below = below;
@@ -153,10 +153,10 @@ public final class PartitionMemtable {
         layer.states.thaw();
     }
 
-    /** Sets a state that is in the same log record as {@code drop}, and is undone with it. */
+    /** Sets a state that is in the same log entry as {@code drop}, and is undone with it. */
     synchronized void set(Drop drop, Key key, MemtableEntry entry) {
         set(key, entry);
-        drop.sameRecord = top.states.byToken().sequenceNumber();
+        drop.sameLogEntry = top.states.byToken().sequenceNumber();
     }
 
     synchronized void raisePurgedFence(PurgeFence purgedFence) {
@@ -197,13 +197,13 @@ public final class PartitionMemtable {
         if (durable && !drop.quarantines) {
             forgetBelow(drop);
         }
-        // Removes refused drops from the top, and moves the writes of later log records into the layer below. A refused
+        // Removes refused drops from the top, and moves the writes of later log entries into the layer below. A refused
         // drop under another drop stays until that one is undone too.
         while (top.drop != null && top.drop.stage == Stage.REFUSED && top.drop.below != null) {
             Layer refused = top;
             Layer below = top.drop.below;
             for (PackedMap.Entry entry : refused.states.byToken().entries(PackedMap.WHOLE)) {
-                if (entry.sequenceNumber() > top.drop.sameRecord) {
+                if (entry.sequenceNumber() > top.drop.sameLogEntry) {
                     below.states.put(entry.key(), new MemtableEntry(entry.value()));
                 }
             }

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The scan first copies at most a page from the memtable. Then it walks over these entries and the file side by
  * side, so a page costs what it holds, however large the partition is.
+ *
  * @param <P> the page
  */
 final class PartitionScan<P> implements LayeredRead<P> {
@@ -41,8 +42,8 @@ final class PartitionScan<P> implements LayeredRead<P> {
     /** Collects the entries of a page. */
     interface PageBuilder<P> {
         /** Opens the file's entries by token. Those that are not wanted may be missing or outdated. */
-        default EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
-            return file.cursor(Section.STATES.key(firstRecord), false);
+        default EntryCursor entriesOf(Snapshot file, byte[] firstRowKey) {
+            return file.cursor(Section.STATES.key(firstRowKey), false);
         }
 
         boolean isFull();

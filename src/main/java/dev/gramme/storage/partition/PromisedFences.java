@@ -21,7 +21,7 @@ public final class PromisedFences {
     /** Only promises that the log has fsynced. */
     private final AtomicLongArray fsynced;
 
-    /** @param saved by partition, as the checkpoint's mark has them */
+    /** @param saved by partition, as the checkpoint file has them */
     public PromisedFences(int partitions, SortedMap<Integer, PurgeFence> saved) {
         this.highest = new AtomicLongArray(partitions);
         this.fsynced = new AtomicLongArray(partitions);

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * save it that read, the entry by name notes which state the file had when the key entered the layer. The note is valid
  * as long as the file stays at the same {@linkplain KnownFiles#revision revision}.
  *
- * <p>A parameter {@code record} is a key encoded by {@link StateKeys}. {@link #byToken} gives each put a sequence
+ * <p>A parameter {@code rowKey} is a key encoded by {@link StateKeys}. {@link #byToken} gives each put a sequence
  * number.
  */
 final class RecentStates {

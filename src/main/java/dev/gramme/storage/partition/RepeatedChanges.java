@@ -21,14 +21,14 @@ import java.util.function.BiPredicate;
  * all its changes. So while the partition's file is unavailable, the log would otherwise keep growing until the disk is
  * full.
  *
- * <p>Each log record is atomic, and ends with a purge that carries the partition's purged fence.
+ * <p>Each log entry is atomic, and ends with a purge that carries the partition's purged fence.
  *
- * <p>A replay must end with the newest state of each key. So the memtable is locked while a record is made and queued:
- * the record has the newest states, and each later change follows it in the log. If the node crashes before the old
- * segments are deleted, they are replayed first, and that does no harm.
+ * <p>A replay must end with the newest state of each key. So the memtable is locked while a log entry is made and
+ * queued: the entry has the newest states, and each later change follows it in the log. If the node crashes before the
+ * old segments are deleted, they are replayed first, and that does no harm.
  */
 final class RepeatedChanges {
-    /** Of changes in one log record. Writes of clients may come between two records. */
+    /** Of changes in one log entry. Writes of clients may come between two entries. */
     static final int LOG_ENTRY_BYTES = 256 << 10;
 
     private RepeatedChanges() {}
@@ -36,7 +36,7 @@ final class RepeatedChanges {
     /**
      * Writes the changes, and waits until the log has fsynced them.
      *
-     * @param log queues a record, and returns whether it has room
+     * @param log queues a log entry, and returns whether it has room
      * @return whether the log has all changes again. Always false if the partition was dropped and its file is not
      *     removed yet, because the drop may be undone
      */
@@ -64,7 +64,7 @@ final class RepeatedChanges {
         int bytes = 0;
         while (bytes < LOG_ENTRY_BYTES && keys.hasNext()) {
             byte[] next = keys.next().key();
-            // Not from the iterator, which may have read this entry before the last record.
+            // Not from the iterator, which may have read this state before the last log entry was made.
             MemtableEntry entry = layer.states().get(next, PackedMap.WHOLE);
             if (entry != null) {
                 Key key = StateKeys.key(next);

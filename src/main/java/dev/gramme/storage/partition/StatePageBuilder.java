@@ -36,10 +36,10 @@ final class StatePageBuilder implements PartitionScan.PageBuilder<Page> {
 
     /** An incremental backup fetches each changed key by a scan of its token, which should cost no more than a get. */
     @Override
-    public EntryCursor entriesOf(Snapshot file, byte[] firstRecord) {
-        return firstRecord.length >= Long.BYTES && endsBefore(Key.positionBefore(StateKeys.token(firstRecord) + 1))
-                ? file.statesOfToken(firstRecord)
-                : PartitionScan.PageBuilder.super.entriesOf(file, firstRecord);
+    public EntryCursor entriesOf(Snapshot file, byte[] firstRowKey) {
+        return firstRowKey.length >= Long.BYTES && endsBefore(Key.positionBefore(StateKeys.token(firstRowKey) + 1))
+                ? file.statesOfToken(firstRowKey)
+                : PartitionScan.PageBuilder.super.entriesOf(file, firstRowKey);
     }
 
     @Override

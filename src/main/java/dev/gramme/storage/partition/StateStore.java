@@ -294,7 +294,7 @@ public final class StateStore implements ReplicaStore {
                 partition, new KeyPageScan.Request(range, maxKeys, withStates, wallMillis, KeyPageScan.PAGE_BYTES));
     }
 
-    /** How many entries of memtables and runs all listings have read. */
+    /** How many entries of memtables and SSTables all listings have read. */
     public long entriesReadByListings() {
         return reader.entriesReadByListings();
     }

@@ -39,7 +39,7 @@ public final class TransferredFiles implements FileTransferStore {
         this.checkpointedGenerations = new int[files.context().partitions()];
     }
 
-    /** @param checkpoint writes all files, and returns whether the log needs no earlier record any more */
+    /** @param checkpoint writes all files, and returns whether the log needs no earlier entry any more */
     public void checkpointedBy(BooleanSupplier checkpoint) {
         this.checkpoint = checkpoint;
     }

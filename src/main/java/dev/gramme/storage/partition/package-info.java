@@ -7,10 +7,11 @@
  * it is fsynced.
  *
  * <p><b>Merkle trees.</b> Keys are stored in token order, each with the digest of its state. The leaves of the tree
- * over them are stored in the same {@linkplain dev.gramme.storage.sstable runs} as the keys, so they are correct after
- * any crash. {@link StoredMerkleTrees} combines them with the memtable, so that a tree covers exactly what readers see.
+ * over them are stored in the same {@linkplain dev.gramme.storage.sstable SSTables} as the keys, so they are correct
+ * after any crash. {@link StoredMerkleTrees} combines them with the memtable, so that a tree covers exactly what
+ * readers see.
  *
- * <p><b>Key index.</b> Each run also has its keys in the order of bucket and name. A listing merges them with the
+ * <p><b>Key index.</b> Each SSTable also has its keys in the order of bucket and name. A listing merges them with the
  * memtable ({@link dev.gramme.storage.partition.names}).
  *
  * <p><b>Dropping a partition.</b> One mutation hides everything at once. For example, n1 has handed partition 7 over to
@@ -20,7 +21,10 @@
  * drop of outdated data moves the file to the quarantine instead.
  *
  * <p><b>Purging tombstones.</b> One mutation removes the named keys, unless they have changed, and raises the
- * partition's purged fence. No file forgets a key before the checkpoint's mark has that fence.
+ * partition's purged fence. No file forgets a key before the checkpoint file has that fence.
+ *
+ * <p><b>File transfers.</b> A large partition moves to a new owner as the pages of its file, and bypasses the log
+ * ({@link TransferredFiles}).
  *
  * <p><b>Files.</b> {@link dev.gramme.storage.partition.files} opens, compacts and quarantines the files, and {@link
  * dev.gramme.storage.partition.due} finds the keys that are due for a purge or an expiry.

@@ -59,7 +59,7 @@ public final class Scrub implements Runnable {
      * this scrub's thread changes it.
      */
     private volatile ScrubProgress progress;
-    /** The mark that the file has. Only this scrub's thread uses it. */
+    /** The progress as it was last saved. Only this scrub's thread uses it. */
     private ScrubProgress saved;
 
     private volatile boolean stopping;

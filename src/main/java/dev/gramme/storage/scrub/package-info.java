@@ -1,7 +1,7 @@
 /**
  * The scrub: it periodically reads everything on disk, to find damage before a client does.
  *
- * <p>Latent disk errors occur in bursts, and tend to be discovered when the other copy is already needed
+ * <p>Latent disk errors occur in bursts, and tend to be discovered when the other replica is already needed
  * (Bairavasundaram et al. 2007; Schwarz et al. 2004, "Disk Scrubbing in Large Archival Storage Systems"). So
  * {@link Scrub} reads the partition files, the hints, the log and the metadata files in turn, once per interval, or
  * immediately when an operator requests it.

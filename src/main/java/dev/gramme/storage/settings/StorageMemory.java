@@ -57,7 +57,7 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
         return stateCacheBytes / 4;
     }
 
-    /** The size of the cache for Bloom filters, which take 1.5 bytes for each key in each run of a file. */
+    /** The size of the cache for Bloom filters, which take 1.5 bytes for each key in each SSTable of a file. */
     public long filterBytes() {
         return openFileBytes * 3 / 4;
     }

@@ -4,17 +4,17 @@ import dev.gramme.storage.directory.Ballast;
 
 /**
  * How the free space of the disk is shared at one moment. Clients' values get only the {@linkplain #headroom headroom}:
- * what is left after the flush of all accepted writes, a copy of the largest file, and the <em>reserve</em>. Without
- * headroom the node is <em>full</em>. Deletes, flushes and copies then use the reserve, except for its last part, which
- * is kept for the metadata files.
+ * what is left after the flush of all accepted writes, a rewrite of the largest file, and the <em>reserve</em>. Without
+ * headroom the node is <em>full</em>. Deletes, flushes and rewrites then use the reserve, except for its last part,
+ * which is kept for the metadata files.
  *
  * @param baseBytes the reserve of an empty node. The thresholds are fractions of it
  * @param freeBytes as the file system reports them
  * @param ballastBytes the size of the {@link Ballast}, which is part of the reserve
  * @param liveBytes the size of the live data in the partition files
  * @param pendingBytes what the accepted writes still need in the log and in the files
- * @param largestRewriteBytes the room that is kept for copies, and for a salvage in progress
- * @param runningRewriteBytes what the copies and the salvage in progress have yet to write
+ * @param largestRewriteBytes the room that is kept for rewrites, and for a salvage in progress
+ * @param runningRewriteBytes what the rewrites and the salvage in progress have yet to write
  */
 public record DiskBudget(
         long baseBytes,
@@ -31,7 +31,7 @@ public record DiskBudget(
         return freeBytes - pendingBytes - largestRewriteBytes - baseBytes - extraReserve() + ballastBytes;
     }
 
-    /** A larger node must store more tombstones before a copy frees anything. */
+    /** A larger node must store more tombstones before a rewrite frees anything. */
     private long extraReserve() {
         return Math.min(liveBytes / 100, MAX_EXTRA_RESERVE_BYTES);
     }
@@ -41,22 +41,22 @@ public record DiskBudget(
         return headroom() < (wasFull ? baseBytes / 8 : 0);
     }
 
-    /** How much a flush or a copy may write. */
+    /** How much a flush or a rewrite may write. */
     public long room() {
         return freeBytes - runningRewriteBytes - baseBytes / 64;
     }
 
-    /** How much a further copy may write. It must not make the node full, but may use the reserve if it is full. */
+    /** How much a further rewrite may write. It must not make the node full, but may use the reserve if it is full. */
     public long rewriteRoom(boolean isFull) {
         return isFull ? room() : Math.min(room(), headroom() + largestRewriteBytes - runningRewriteBytes);
     }
 
-    /** Whether another step of a merge or copy could take the room of the metadata files. */
+    /** Whether another step of a merge or rewrite could take the room of the metadata files. */
     public boolean isExhausted() {
         return freeBytes < baseBytes / 32;
     }
 
-    /** How much a merge within a file may write. It frees nothing, so it must leave the room for a copy alone. */
+    /** How much a merge within a file may write. It frees nothing, so it must leave the room for a rewrite alone. */
     public long mergeRoom(boolean isFull) {
         return Math.min(room(), isFull ? headroom() + baseBytes / 4 : headroom() / 2);
     }

@@ -161,7 +161,7 @@ public final class SpaceMonitor {
         }
         RunningRewrite rewrite = stores.partitionFiles().compaction().runningRewrite();
         long free = context.disk().usableBytes(context.directory().root());
-        // Copies in progress write into the room that was kept for them.
+        // Rewrites in progress write into the room that was kept for them.
         RewriteRoom.Use hints = stores.hintFile().rewriteRoom();
         long copied = rewrite == null ? 0 : rewrite.writtenBytes();
         long written = copied + hints.writtenBytes();

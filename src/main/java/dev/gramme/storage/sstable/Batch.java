@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A few megabytes of states and removals, which a {@link FileRewrite} collects in memory and then writes to the new
- * partition file as one sorted run. The writer needs the keys both in token order and in the order of bucket and name.
- * A {@code record} is a key as {@link StateKeys} encodes it, token first. Not thread-safe.
+ * partition file as one SSTable. The writer needs the keys both in token order and in the order of bucket and name.
+ * A {@code rowKey} is a key as {@link StateKeys} encodes it, token first. Not thread-safe.
  */
 public final class Batch implements Changes {
     /** About the memory of an entry's objects. */

@@ -10,8 +10,8 @@ import org.h2.mvstore.DataUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unit in which a sorted run (an SSTable within a partition's file) is compressed and read: its entries in one
- * range of keys. The ranges of a run's blocks adjoin.
+ * The unit in which an SSTable of a partition's file is compressed and read: its entries in one range of keys. The
+ * ranges of an SSTable's blocks adjoin.
  *
  * <p>Each entry is the key's length, the key, a kind (1 byte), the value's length and the value. The block ends with
  * the key at which the next block starts and that key's length (4 bytes), so a reader notices if a block is missing. A

@@ -20,10 +20,10 @@ import org.h2.mvstore.RootReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted run of a partition's file. It is an MVStore map of its own, whose values are called <em>pages</em>: the
+ * An SSTable of a partition's file. It is an MVStore map of its own, whose values are called <em>pages</em>: the
  * compressed {@linkplain Block blocks} of entries, each under the lowest key of its range, then the Bloom filters, the
- * {@link DigestPages}, the {@link ParentFilters}, the {@link SstableSummary}, and the {@linkplain #endOfStretch stretches}.
- * {@link SstableWriter} writes it once, and it never changes.
+ * {@link DigestPages}, the {@link ParentFilters}, the {@link SstableSummary}, and the {@linkplain #endOfStretch
+ * stretches}. {@link SstableWriter} writes it once, and it never changes.
  *
  * <p>No block spans two sections, and each block names the start of the next, so a missing block makes a read fail.
  */
@@ -34,7 +34,7 @@ final class BlockSstable implements Sstable {
 
     static final byte[] SUMMARY = {0x7F};
 
-    /** The page of the {@link StateTraits}, which only large runs have. It follows the {@link ParentFilters}. */
+    /** The page of the {@link StateTraits}, which only large SSTables have. It follows the {@link ParentFilters}. */
     static final byte[] TRAITS = {END_OF_BLOCKS[0], (byte) 0xFF, (byte) 0xFF};
 
     private static final int MAX_EMPTY_PREFIXES = 8;
@@ -49,7 +49,7 @@ final class BlockSstable implements Sstable {
     private final FilterCache cache;
     /** By filter, its handle in the cache; 0 if it was never loaded. Each filter covers one range of tokens. */
     private final AtomicLongArray filterHandles;
-    /** By cause, from the first search that finds the run due. */
+    /** By cause, from the first search that finds the SSTable due. */
     private final Map<Integer, Deadlines.Slices> slices = new ConcurrentHashMap<>();
     /** Null until a page of records needs them. */
     private volatile @Nullable ParentFilters parents;
@@ -177,7 +177,7 @@ final class BlockSstable implements Sstable {
         return has(Section.of(key)) ? find(key, blockOf(key)) : null;
     }
 
-    /** @param lastBlocks the block that each run has read last, which is used again if it covers the key */
+    /** @param lastBlocks the block that each SSTable has read last, which is used again if it covers the key */
     @Nullable
     SstableEntry find(byte[] key, Map<Sstable, Block> lastBlocks) {
         if (!has(Section.of(key))) {
@@ -213,7 +213,7 @@ final class BlockSstable implements Sstable {
         }
     }
 
-    /** Writes this run to another file, page by page as it is stored. It counts there once a manifest lists it. */
+    /** Writes this SSTable to another file, page by page as it is stored. It counts there once a manifest lists it. */
     BlockSstable copyTo(PartitionFile target, Progress progress) {
         long copyId = target.newSstableId();
         PendingPages copied = new PendingPages(target, mapName(copyId), map -> {});

@@ -5,11 +5,11 @@ import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The input of a flush, which writes new states and removals of keys to a partition's file as one sorted run. They come
- * from the memtable (the changes in memory) or from a file that is being copied. The flush goes through them several
+ * The input of a flush, which writes new states and removals of keys to a partition's file as one SSTable. They come
+ * from the memtable (the changes in memory) or from a file that is being rewritten. The flush goes through them several
  * times, and must find the same ones each time.
  *
- * <p>Each change is identified by its {@code record}: the key as {@code StateKeys} encodes it. The iterators return
+ * <p>Each change is identified by its {@code rowKey}: the key as {@code StateKeys} encodes it. The iterators return
  * these, and may include keys for which {@link #get} returns null.
  */
 public interface Changes {

@@ -34,16 +34,16 @@ public final class Deadlines {
     static final byte[] UNKNOWN = {};
 
     /**
-     * Causes are hashed into this many groups, and each sorted run of a file remembers the earliest deadline of each
-     * group, so that a search can skip the run. Purges have a group of their own, and stubs a further one.
+     * Causes are hashed into this many groups, and each SSTable of a file remembers the earliest deadline of each
+     * group, so that a search can skip the SSTable. Purges have a group of their own, and stubs a further one.
      */
     private static final int GROUPS = 64;
 
     private Deadlines() {}
 
     /**
-     * Divides a run's purge times or stub times into ranges of about 256 keys, and remembers in memory when each has to
-     * be searched again. A run never changes, so that stays true. Thread-safe.
+     * Divides an SSTable's purge times or stub times into ranges of about 256 keys, and remembers in memory when each
+     * has to be searched again. An SSTable never changes, so that stays true. Thread-safe.
      */
     public static final class Slices {
         /** Each Bloom filter covers the same number of tokens, so slices are equal parts of the filters' ranges. */

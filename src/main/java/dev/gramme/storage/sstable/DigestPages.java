@@ -11,12 +11,12 @@ import org.h2.mvstore.Cursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the pages that repeat a run's {@link Section#STATES} without the values, so that repairs and incremental
+ * Reads the pages that repeat an SSTable's {@link Section#STATES} without the values, so that repairs and incremental
  * backups can compare digests cheaply. Each is a {@link Block} with the {@linkplain SstableEntry#isHeader headers} and
  * removal markers of some adjacent blocks of states. Not thread-safe.
  *
- * <p>Each page is optional, and a reader uses the states where there is none. Runs from before format 17 have no such
- * pages, and older versions ignore those that arrive in a bulk copy.
+ * <p>Each page is optional, and a reader uses the states where there is none. SSTables from before format 17 have no
+ * such pages, and older versions ignore those that arrive in a file transfer.
  */
 final class DigestPages {
     /** The pages follow the filters over tokens, and precede the {@link ParentFilters}. */
@@ -71,7 +71,7 @@ final class DigestPages {
         });
     }
 
-    /** Returns the run's entries: from these pages, and between them from the states. */
+    /** Returns the SSTable's entries: from these pages, and between them from the states. */
     EntryCursor entries() {
         return new EntryCursor() {
             private EntryCursor entries = EMPTY;
@@ -109,7 +109,7 @@ final class DigestPages {
         };
     }
 
-    /** Returns the run's states, and fails if a page does not list exactly those of its range. */
+    /** Returns the SSTable's states, and fails if a page does not list exactly those of its range. */
     EntryCursor checkedStates() {
         EntryCursor states = sstable.cursor(from, false);
         return new EntryCursor() {
@@ -148,9 +148,9 @@ final class DigestPages {
                 "has a page of digests that does not match its states at key " + StateFormat.fingerprint(entry.name()));
     }
 
-    /** Builds the pages of a new run. Not thread-safe. */
+    /** Builds the pages of a new SSTable. Not thread-safe. */
     static final class Writer {
-        /** Pages are small, because the scan of one Merkle leaf reads at least one from each run. */
+        /** Pages are small, because the scan of one Merkle leaf reads at least one from each SSTable. */
         private static final int PAGE_BYTES = 1 << 10;
         /** A page is left out unless its states take this many times as much space. */
         private static final int MIN_SAVING = 20;

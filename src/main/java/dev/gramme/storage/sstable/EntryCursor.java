@@ -5,7 +5,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over entries of the sorted runs in a partition's file, in ascending or descending order of their keys. It
+ * Iterates over entries of the SSTables in a partition's file, in ascending or descending order of their keys. It
  * stays within one {@link Section}, such as the states or the index of names.
  */
 @FunctionalInterface

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Reads a partition's file in pieces, to be sent to a new owner whose {@link FileImport} puts them together. Pages
  * travel as they are stored, without being decompressed.
  *
- * <p>The file has one MVStore map for each run, and one for the large values. A piece has two parts for each page: its
- * {@link Place}, and its contents. The large values are map 0, and the runs are numbered from 1, the newest first. The
- * last piece ends with one more part, for the manifest: the number of runs, and the file's totals.
+ * <p>The file has one MVStore map for each SSTable, and one for the large values. A piece has two parts for each page:
+ * its {@link Place}, and its contents. The large values are map 0, and the SSTables are numbered from 1, the newest
+ * first. The last piece ends with one more part, for the manifest: the number of SSTables, and the file's totals.
  */
 public final class FileExport {
     static final int VALUES = 0;

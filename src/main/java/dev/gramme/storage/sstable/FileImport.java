@@ -24,19 +24,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Builds a partition's file on a new owner, from the pieces that another node's {@link FileExport} sends. A piece
  * alternates the place of a page (map and key) with the page's contents, which are stored unchanged. The last piece
- * ends with the manifest, which makes the runs valid.
+ * ends with the manifest, which makes the SSTables valid.
  *
- * <p>After the last piece, {@link #check} reads the states, and removes those that this node must not keep. It skips a
- * run if its {@link StateTraits} show that there are none, and its size shows that no page is missing. Not thread-safe.
+ * <p>After the last piece, {@link #check} reads the states, and removes those that this node must not keep. It skips an
+ * SSTable if its {@link StateTraits} show that there are none, and its size shows that no page is missing. Not
+ * thread-safe.
  */
 public final class FileImport {
     private final FileRewrite rewrite;
     private final PartitionFile file;
 
-    /** By the number of their map. Small runs share a commit, because each commit costs an fsync. */
+    /** By the number of their map. Small SSTables share a commit, because each commit costs an fsync. */
     private final SortedMap<Integer, PendingPages> pending = new TreeMap<>();
 
-    /** By the number of a map, the size of its pages, as the run's summary or the manifest counts it. */
+    /** By the number of a map, the size of its pages, as the SSTable's summary or the manifest counts it. */
     private final Map<Integer, Long> receivedBytes = new HashMap<>();
 
     /** Null until the check begins. */
@@ -99,7 +100,7 @@ public final class FileImport {
     private Manifest manifest(ByteReader in) {
         List<BlockSstable> sstables = new ArrayList<>();
         for (int left = in.count("runs", Integer.MAX_VALUE); left > 0; left--) {
-            // The ids of runs in an empty file begin at 1, like the numbers of the maps.
+            // The ids of SSTables in an empty file begin at 1, like the numbers of the maps.
             sstables.add(new BlockSstable(file.store(), file.newSstableId(), file.filters()));
         }
         return new Manifest(sstables, in.int64("a weight"), in.varint("an id"), in.varint("a size"));
@@ -143,8 +144,8 @@ public final class FileImport {
     }
 
     /**
-     * Removes the entry's key if {@code keeps} rejects its newest state. The entry itself may be outdated: a run that
-     * the check skips may have replaced it, and its large values are gone then.
+     * Removes the entry's key if {@code keeps} rejects its newest state. The entry itself may be outdated: an SSTable
+     * that the check skips may have replaced it, and its large values are gone then.
      */
     private void check(SstableEntry entry, Snapshot whole, FileTransferStore.Filter keeps) {
         Key key = entry.section() == Section.STATES
@@ -160,7 +161,7 @@ public final class FileImport {
         }
     }
 
-    /** About how many keys with a value {@link #check} has kept. It is 1 for a copy of tombstones. */
+    /** About how many keys with a value {@link #check} has kept. It is 1 for a file of tombstones. */
     public long keys() {
         return Math.max(1, keys);
     }

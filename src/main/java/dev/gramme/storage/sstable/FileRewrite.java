@@ -16,16 +16,16 @@ import java.util.List;
  * format, to salvage a damaged file, or to receive the partition from another node. Closing an unfinished one deletes
  * it. Not thread-safe.
  *
- * <p>The original stays in use, so flushes add runs to it meanwhile. A copy is typically filled by {@link #merge},
- * follows those flushes by {@link #append}, and ends with {@link #finish}.
+ * <p>The original stays in use, so flushes add SSTables to it meanwhile. A rewrite is typically filled by
+ * {@link #merge}, follows those flushes by {@link #append}, and ends with {@link #finish}.
  */
 public final class FileRewrite implements AutoCloseable {
     private static final int BATCH_BYTES = 2 << 20;
 
     private final Path path;
-    private final PartitionFile copy;
+    private final PartitionFile newFile;
     private Batch batch = new Batch();
-    /** The original's runs at the last catch-up. */
+    /** The original's SSTables at the last catch-up. */
     private List<Sstable> copiedSstables = List.of();
 
     /** The original's large values with lower ids were copied as they are. */
@@ -37,20 +37,21 @@ public final class FileRewrite implements AutoCloseable {
         this.path = path;
         // An earlier attempt may have left this file, and MVStore would open it and add to it.
         Files.deleteIfExists(path);
-        this.copy = PartitionFile.open(path, StateFile.FileVersion.UNKNOWN, context, PartitionFile.Guard.NONE);
-        copy.store().countOnFrom(StoreRewrite.UNFINISHED);
+        this.newFile = PartitionFile.open(path, StateFile.FileVersion.UNKNOWN, context, PartitionFile.Guard.NONE);
+        newFile.store().countOnFrom(StoreRewrite.UNFINISHED);
     }
 
     PartitionFile file() {
-        return copy;
+        return newFile;
     }
 
-    /** Fills the empty copy with the large values and the merged runs of a file in the current format. */
+    /** Fills the empty new file with the large values and the merged SSTables of a file in the current format. */
     public void merge(Snapshot original, Progress progress) {
         Manifest manifest = original.manifest();
-        original.values().copy(0, manifest.nextValueId(), copy, progress);
-        Merge.write(manifest.sstables(), List.of(), copy, progress).finish((empty, sstable) -> {
-            Invariants.check(empty.sstables().isEmpty(), "only an empty copy takes the merged runs, so none is lost");
+        original.values().copy(0, manifest.nextValueId(), newFile, progress);
+        Merge.write(manifest.sstables(), List.of(), newFile, progress).finish((empty, sstable) -> {
+            Invariants.check(
+                    empty.sstables().isEmpty(), "only an empty file takes the merged SSTables, so none is lost");
             return manifest.withSstables(sstable);
         });
         copiedSstables = original.sstables();
@@ -58,9 +59,9 @@ public final class FileRewrite implements AutoCloseable {
     }
 
     /**
-     * Adds the runs and large values that the original has gained since {@link #merge} or the last call, as they are
-     * stored. They are valid here too, because the copy has the same states as the runs beneath them. That is much
-     * cheaper than the flushes that wrote them, so the copy gains on the original.
+     * Adds the SSTables and large values that the original has gained since {@link #merge} or the last call, as they
+     * are stored. They are valid here too, because the rewrite has the same states as the SSTables beneath them. That
+     * is much cheaper than the flushes that wrote them, so the rewrite gains on the original.
      */
     public void append(RewriteSource source, Progress progress) {
         Snapshot original = source.snapshot();
@@ -70,15 +71,15 @@ public final class FileRewrite implements AutoCloseable {
                 gained >= 0
                         && copiedSstables.equals(manifest.sstables()
                                 .subList(gained, manifest.sstables().size())),
-                "the runs that a copy has read are not merged, so no removal marker is lost");
+                "the SSTables that a rewrite has read are not merged, so no removal marker is lost");
         if (gained == 0) {
             return;
         }
-        original.values().copy(copiedValues, manifest.nextValueId(), copy, progress);
+        original.values().copy(copiedValues, manifest.nextValueId(), newFile, progress);
         List<BlockSstable> sstables = new ArrayList<>();
-        manifest.sstables().subList(0, gained).forEach(sstable -> sstables.add(sstable.copyTo(copy, progress)));
-        copy.commit(before -> {
-            source.removedValues().forEach(copy::removeValue);
+        manifest.sstables().subList(0, gained).forEach(sstable -> sstables.add(sstable.copyTo(newFile, progress)));
+        newFile.commit(before -> {
+            source.removedValues().forEach(newFile::removeValue);
             sstables.addAll(before.sstables());
             return manifest.withSstables(sstables);
         });
@@ -87,9 +88,9 @@ public final class FileRewrite implements AutoCloseable {
     }
 
     /**
-     * Writes the states of the runs that the copy lacks, as flushes would. So it derives the indexes and the Merkle
-     * leaves anew. The original may be flushed between two calls. If its runs are also merged, which discards the
-     * markers of removed keys, the copy may keep such keys.
+     * Writes the states of the SSTables that the rewrite lacks, as flushes would. So it derives the indexes and the
+     * Merkle leaves anew. The original may be flushed between two calls. If its SSTables are also merged, which
+     * discards the markers of removed keys, the rewrite may keep such keys.
      *
      * @return the size of those states
      */
@@ -97,7 +98,9 @@ public final class FileRewrite implements AutoCloseable {
         return catchUp(original, progress, /* merges= */ true);
     }
 
-    /** As {@link #catchUp}, for the round that holds a lock. It begins no merge, which could take as long as a copy. */
+    /**
+     * As {@link #catchUp}, for the round that holds a lock. It begins no merge, which could take as long as a rewrite.
+     */
     public void catchUpWithoutMerges(Snapshot original) {
         catchUp(original, Progress.unpaced(), /* merges= */ false);
     }
@@ -112,7 +115,7 @@ public final class FileRewrite implements AutoCloseable {
         for (SstableEntry entry = entries.next(); entry != null; entry = entries.next()) {
             MemtableEntry state = original.encoded(entry);
             if (add(entry.name(), state) && merges) {
-                copy.merge(progress);
+                newFile.merge(progress);
             }
             progress.advance(entry.key().length + state.bytes().length);
             bytes += entry.key().length + state.bytes().length;
@@ -122,7 +125,7 @@ public final class FileRewrite implements AutoCloseable {
         return bytes;
     }
 
-    /** Adds a state. Returns whether that has completed a run. */
+    /** Adds a state. Returns whether that has completed an SSTable. */
     public boolean add(byte[] rowKey, MemtableEntry state) {
         batch.put(rowKey, state);
         boolean isFull = batch.bytes() >= BATCH_BYTES;
@@ -132,35 +135,37 @@ public final class FileRewrite implements AutoCloseable {
         return isFull;
     }
 
-    /** Merges the full tiers of up to {@code maxBytes}, so that {@link #add} leaves few runs. */
+    /** Merges the full tiers of up to {@code maxBytes}, so that {@link #add} leaves few SSTables. */
     public void mergeTiers(long maxBytes) {
-        for (Tier tier = copy.fullTier(); tier.sstables() > 0 && tier.bytes() <= maxBytes; tier = copy.fullTier()) {
-            copy.mergeTier(Progress.unpaced());
+        for (Tier tier = newFile.fullTier();
+                tier.sstables() > 0 && tier.bytes() <= maxBytes;
+                tier = newFile.fullTier()) {
+            newFile.mergeTier(Progress.unpaced());
         }
     }
 
     private void flush() {
         if (batch.bytes() > 0) {
-            copy.flush(batch);
+            newFile.flush(batch);
             batch = new Batch();
         }
     }
 
-    /** Completes and fsyncs the copy. Returns its version, which is later than {@code original}. */
+    /** Completes and fsyncs the new file. Returns its version, which is later than {@code original}. */
     public StateFile.FileVersion finish(StateFile.FileVersion original) {
         flush();
-        copy.store().countOnFrom(original);
-        copy.commit(manifest -> manifest);
-        copy.store().pointHeaderAtLastCommit();
-        StateFile.FileVersion fileVersion = copy.store().fileVersion();
+        newFile.store().countOnFrom(original);
+        newFile.commit(manifest -> manifest);
+        newFile.store().pointHeaderAtLastCommit();
+        StateFile.FileVersion fileVersion = newFile.store().fileVersion();
         isFinished = true;
-        copy.abandon();
+        newFile.abandon();
         return fileVersion;
     }
 
     @Override
     public void close() throws IOException {
-        copy.abandon();
+        newFile.abandon();
         if (!isFinished) {
             Files.deleteIfExists(path);
         }

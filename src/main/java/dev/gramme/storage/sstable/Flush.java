@@ -27,15 +27,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the changes of a memtable to the partition's file as its newest run. It goes through them once for each
- * {@link Section} of the run, so the key index, the deadlines and the Merkle leaves are committed together with the
+ * Writes the changes of a memtable to the partition's file as its newest SSTable. It goes through them once for each
+ * {@link Section} of the SSTable, so the key index, the deadlines and the Merkle leaves are committed together with the
  * states. It holds only one state and a bounded number of pages in memory at a time.
  *
- * <p>A run stores the Merkle leaves and the sizes of buckets as differences from what the file already has
+ * <p>An SSTable stores the Merkle leaves and the sizes of buckets as differences from what the file already has
  * ({@link Sums}). So a change that is flushed again after a replay of the log adds nothing to them.
  *
- * <p>A parameter {@code record} is a key encoded by {@link StateKeys}. A digest of 0 means that there is no state. The
- * methods that make a section's entry return null if the run needs none.
+ * <p>A parameter {@code rowKey} is a key encoded by {@link StateKeys}. A digest of 0 means that there is no state. The
+ * methods that make a section's entry return null if the SSTable needs none.
  */
 final class Flush {
     private static final int WHOLE = Integer.MAX_VALUE;
@@ -132,7 +132,7 @@ final class Flush {
         return EntryCursor.of(rowKeys, rowKey -> {
             MemtableEntry header = headers.apply(rowKey);
             SstableEntry made = header == null ? null : entry.apply(rowKey, header);
-            // A removal marker is left out if no older run can have the key.
+            // A removal marker is left out if no older SSTable can have the key.
             return made != null && made.isRemoval() && !Merge.mayHide(made, before.sstables()) ? null : made;
         });
     }

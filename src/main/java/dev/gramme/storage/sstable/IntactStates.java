@@ -13,8 +13,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the states that can be salvaged from a partition's damaged file. It walks over all runs in token order, and
- * skips their unreadable parts. It leaves out each key that such a part of a newer run may have, because the older
+ * Finds the states that can be salvaged from a partition's damaged file. It walks over all SSTables in token order, and
+ * skips their unreadable parts. It leaves out each key that such a part of a newer SSTable may have, because the older
  * state may have been overwritten or deleted there.
  *
  * <p>The leaves of the partition's Merkle tree serve only as positions here: each is an equal range of tokens.
@@ -58,7 +58,7 @@ public final class IntactStates {
         try {
             return sstable.mayContain(StateKeys.token(rowKey));
         } catch (StoreBrokenException brokenFilter) {
-            // The Bloom filter can't be read, but the key's block may be intact. Search the run.
+            // The Bloom filter can't be read, but the key's block may be intact. Search the SSTable.
             return true;
         }
     }
@@ -105,8 +105,8 @@ public final class IntactStates {
     }
 
     /**
-     * Looks the key up in the newer runs whose walk has skipped a part, because they may have a later entry. The lookup
-     * throws if the key lies in the damage itself.
+     * Looks the key up in the newer SSTables whose walk has skipped a part, because they may have a later entry. The
+     * lookup throws if the key lies in the damage itself.
      */
     private SstableEntry newest(SstableEntry readable) {
         for (ReadableEntries newer : sources.subList(0, merged.source())) {
@@ -119,7 +119,7 @@ public final class IntactStates {
         return readable;
     }
 
-    /** The entries of one run. After damage it continues with the next readable leaf of the Merkle tree. */
+    /** The entries of one SSTable. After damage it continues with the next readable leaf of the Merkle tree. */
     private final class ReadableEntries implements EntryCursor {
         private final Sstable sstable;
         private @Nullable EntryCursor entries;

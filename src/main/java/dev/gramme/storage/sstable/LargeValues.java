@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The values of 16 KiB or more in one version of a partition's file. They lie in an MVStore map of their own, under
- * ascending ids, and the states in the file's sorted runs only refer to them, so that merging runs doesn't copy them.
+ * ascending ids, and the states in the file's SSTables only refer to them, so that merging SSTables doesn't copy them.
  * Each belongs to the newest state of one key, and is removed when a newer state without it is written to the file.
  *
  * <p>Inserting a key makes MVStore rewrite the page of the preceding key, which would be a large value. So the keys

@@ -8,12 +8,12 @@ import dev.gramme.storage.file.StateFile;
 import java.util.List;
 
 /**
- * The table of contents of a partition's file. Runs and large values (under ascending ids) are written in several
+ * The table of contents of a partition's file. SSTables and large values (under ascending ids) are written in several
  * commits, and become valid only when the manifest includes them. Anything else is left from an interrupted write.
  *
  * @param sstables the newest first
- * @param liveWeight the uncompressed size ({@link SstableEntry#weight}) of the states that readers see. Each run knows that
- *     size for all its states, including overwritten ones, so the ratio tells how much is obsolete
+ * @param liveWeight the uncompressed size ({@link SstableEntry#weight}) of the states that readers see. Each SSTable
+ *     knows that size for all its states, including overwritten ones, so the ratio tells how much is obsolete
  * @param nextValueId large values are valid if their ids are lower
  * @param valueBytes the stored size of these values
  */
@@ -27,8 +27,8 @@ record Manifest(List<BlockSstable> sstables, long liveWeight, long nextValueId, 
     }
 
     /**
-     * Reads the manifest, and opens its runs. MVStore's own maps have no checksums, so damage can make a map seem empty
-     * or older. Each commit therefore writes the manifest with the commit's number.
+     * Reads the manifest, and opens its SSTables. MVStore's own maps have no checksums, so damage can make a map seem
+     * empty or older. Each commit therefore writes the manifest with the commit's number.
      */
     static Manifest read(StateFile store, FilterCache filters) {
         byte[] bytes = store.hasMap(MAP) ? store.map(MAP).get(KEY) : null;
@@ -76,7 +76,7 @@ record Manifest(List<BlockSstable> sstables, long liveWeight, long nextValueId, 
                 .sum();
     }
 
-    /** Estimates how much of {@link #sstableBytes} would remain after a merge of all runs. */
+    /** Estimates how much of {@link #sstableBytes} would remain after a merge of all SSTables. */
     long liveSstableBytes() {
         long weight = sstables.stream()
                 .mapToLong(sstable -> sstable.summary().weight())

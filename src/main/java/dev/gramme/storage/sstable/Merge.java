@@ -6,22 +6,22 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Merges several sorted runs of a partition's file into one. Only the newest entry of each key remains, or the total in
+ * Merges several SSTables of a partition's file into one. Only the newest entry of each key remains, or the total in
  * sections that hold sums. Large values stay where they are.
  *
- * <p>Lists of runs begin with the newest.
+ * <p>Lists of SSTables begin with the newest.
  */
 final class Merge {
     private Merge() {}
 
-    /** Replaces {@code inputs} by one run in the same file. Flushes may add newer runs meanwhile. */
+    /** Replaces {@code inputs} by one SSTable in the same file. Flushes may add newer SSTables meanwhile. */
     static void inPlace(PartitionFile file, Snapshot before, List<BlockSstable> inputs, Progress progress) {
         List<Sstable> all = before.sstables();
         List<Sstable> older = all.subList(all.indexOf(inputs.getLast()) + 1, all.size());
         write(inputs, older, file, progress).finish((manifest, output) -> {
             List<BlockSstable> sstables = new ArrayList<>(manifest.sstables());
             int first = Collections.indexOfSubList(sstables, inputs);
-            Invariants.check(first >= 0, "a merge replaces adjacent runs, so newer states stay in front");
+            Invariants.check(first >= 0, "a merge replaces adjacent SSTables, so newer states stay in front");
             sstables.addAll(first, output);
             sstables.removeAll(inputs);
             inputs.forEach(sstable -> file.store().removePagedMap(BlockSstable.mapName(sstable.id())));
@@ -30,10 +30,10 @@ final class Merge {
     }
 
     /**
-     * Writes the merged entries, and returns the unfinished run.
+     * Writes the merged entries, and returns the unfinished SSTable.
      *
-     * @param older the runs that are older than all inputs. A removal marker stays as long as one of them may have its
-     *     key
+     * @param older the SSTables that are older than all inputs. A removal marker stays as long as one of them may have
+     *     its key
      */
     static SstableWriter write(
             List<BlockSstable> inputs, List<Sstable> older, PartitionFile target, Progress progress) {
@@ -53,7 +53,7 @@ final class Merge {
         return output;
     }
 
-    /** Whether one of the runs may have an entry that the removal marker hides. */
+    /** Whether one of the SSTables may have an entry that the removal marker hides. */
     static boolean mayHide(SstableEntry removal, List<Sstable> older) {
         for (Sstable sstable : older) {
             if (sstable.has(removal.section()) && sstable.mayContain(removal.token())) {

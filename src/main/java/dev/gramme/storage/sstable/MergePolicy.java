@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * Decides which sorted runs (SSTables) of a partition's file to merge, by size-tiered compaction: runs of similar size
- * form a tier, and a tier with {@link #TIER_SSTABLES} runs is merged into one larger run. All runs are merged when much of
- * them is obsolete. The chosen runs are always adjacent in age, because the newest entry of a key must win.
+ * Decides which SSTables of a partition's file to merge, by size-tiered compaction: SSTables of similar size
+ * form a tier, and a tier with {@link #TIER_SSTABLES} of them is merged into a larger one. All are merged when much of
+ * their contents is obsolete. The chosen ones are always adjacent in age, because the newest entry of a key must win.
  */
 public final class MergePolicy {
-    /** The number of runs of one tier that are merged. A higher number would save writes, but slow down scans. */
+    /** The number of SSTables of one tier that are merged. A higher number would save writes, but slow down scans. */
     public static final int TIER_SSTABLES = 8;
 
-    /** A tier reaches down to this fraction of its largest run. */
+    /** A tier reaches down to this fraction of its largest SSTable. */
     private static final int TIER_SPAN = 4;
-    /** All runs below this size are of one tier. */
+    /** All SSTables below this size are of one tier. */
     private static final int SMALL_SSTABLE_BYTES = 32 << 10;
     /** A merge holds a block of each input in memory. */
     private static final int MAX_INPUTS = 64;
@@ -26,7 +26,7 @@ public final class MergePolicy {
     private MergePolicy() {}
 
     /**
-     * Whether half of the runs' contents is obsolete, or scans have spent as much on skipping removal markers, the
+     * Whether half of the SSTables' contents is obsolete, or scans have spent as much on skipping removal markers, the
      * entries that hide removed keys, as a merge would cost.
      */
     static boolean mustMergeAll(Manifest manifest, long passedRemovals) {
@@ -40,9 +40,9 @@ public final class MergePolicy {
     }
 
     /**
-     * Returns the runs of the full tier with the smallest runs; none if no tier is full. Tiers are cut off from the old
-     * end: each reaches up to the newest run that is similar in size to the largest one left. Small runs that lie
-     * between larger ones count among their tier.
+     * Returns the full tier with the smallest SSTables; none if no tier is full. Tiers are cut off from the old
+     * end: each reaches up to the newest SSTable that is similar in size to the largest one left. Small SSTables that
+     * lie between larger ones count among their tier.
      *
      * @param sstables the newest first
      */
@@ -63,7 +63,7 @@ public final class MergePolicy {
         return due;
     }
 
-    /** How many of the runs cover a token, on average over their range. */
+    /** How many of the SSTables cover a token, on average over their range. */
     static int depth(List<BlockSstable> sstables) {
         double covered = 0;
         long lowest = Long.MAX_VALUE;

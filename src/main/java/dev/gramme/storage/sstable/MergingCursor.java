@@ -7,7 +7,7 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines sorted cursors, usually one for each sorted run of a partition's file, into one sorted cursor. Of entries
+ * Combines sorted cursors, usually one for each SSTable of a partition's file, into one sorted cursor. Of entries
  * with equal keys it returns the newest one. In sections that store differences (bucket sizes and Merkle leaves), it
  * returns their sum instead.
  */

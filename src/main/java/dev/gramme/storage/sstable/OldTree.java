@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a partition's file from before version 15 of the data directory's format. Such a file has B-trees instead of
- * sorted runs. This class presents them as the file's oldest {@link Sstable}, so new runs can be written on top until a
- * {@link FileRewrite} converts the file. Nothing writes to the B-trees.
+ * SSTables. This class presents them as the file's oldest {@link Sstable}, so new SSTables can be written on top until
+ * a {@link FileRewrite} converts the file. Nothing writes to the B-trees.
  *
  * <p>Three sections have a B-tree each: {@code STATES} (all keys, by token), {@code RECORDS} (the states of keys with a
  * sort key, by name) and, from format 11 on, {@code NAMES} (the other keys, by name). The Merkle leaves have maps of

@@ -17,12 +17,12 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run's Bloom filters over its <em>parents</em>, the keys beneath which it has records or their removal markers. A
- * page of records skips the runs without its parent. The filters over tokens can't tell that, because the token of a
- * record also depends on its sort key. Thread-safe.
+ * An SSTable's Bloom filters over its <em>parents</em>, the keys beneath which it has records or their removal markers.
+ * A page of records skips the SSTables without its parent. The filters over tokens can't tell that, because the token
+ * of a record also depends on its sort key. Thread-safe.
  *
  * <p>A parent is encoded as the common beginning of its entries in {@link Section#RECORDS}. Each filter covers a range
- * of parents, and one more page lists where these ranges start. Runs of version 0.5 lack that page, and are never
+ * of parents, and one more page lists where these ranges start. SSTables of version 0.5 lack that page, and are never
  * skipped.
  */
 final class ParentFilters {
@@ -36,7 +36,7 @@ final class ParentFilters {
 
     /**
      * @param list the page {@link #STARTS}
-     * @param pages reads a page of the run
+     * @param pages reads a page of the SSTable
      */
     ParentFilters(byte @Nullable [] list, FilterCache cache, UnaryOperator<byte[]> pages) {
         ByteReader in = list == null ? null : new ByteReader(Bytes.of(list));
@@ -62,7 +62,7 @@ final class ParentFilters {
                 .array();
     }
 
-    /** Builds the filters of a new run. Not thread-safe. */
+    /** Builds the filters of a new SSTable. Not thread-safe. */
     static final class Writer {
         private final PendingPages pages;
         private final List<Bytes> starts = new ArrayList<>();

@@ -21,7 +21,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file of one partition: an LSM tree inside an H2 MVStore. It holds sorted runs, large values, and a
+ * The file of one partition: an LSM tree inside an H2 MVStore. It holds SSTables, large values, and a
  * {@link Manifest} that lists the valid ones.
  *
  * <p>Readers use {@linkplain #snapshot snapshots}. One flush and one merge may write at the same time, if the
@@ -46,24 +46,26 @@ public final class PartitionFile {
     private final int partitions;
     private final FilterCache filters;
     private final Guard guard;
-    /** The B-tree of a file from an earlier release, which counts as the oldest run; null in other files. */
+    /** The B-tree of a file from an earlier release, which counts as the oldest SSTable; null in other files. */
     private final @Nullable OldTree oldTree;
 
     private final AtomicLong lastSstableId;
-    /** The removal markers that scans have passed since all runs were last merged. */
+    /** The removal markers that scans have passed since all SSTables were last merged. */
     private final LongAdder passedRemovals = new LongAdder();
 
     private volatile Snapshot current;
-    /** The newest run that a merge or copy in progress reads. Only newer ones may be merged meanwhile. */
+    /** The newest SSTable that a merge or rewrite in progress reads. Only newer ones may be merged meanwhile. */
     private volatile @Nullable Sstable newestReserved;
 
     private volatile LongConsumer onValueRemoved = id -> {};
-    /** True until the first commit, which removes the runs and values that an interrupted flush or merge has left. */
+    /**
+     * True until the first commit, which removes the SSTables and values that an interrupted flush or merge has left.
+     */
     private boolean mayHaveOrphans = true;
 
     private PartitionFile(StateFile store, int partitions, FilterCache filters, Guard guard) {
-        // Only an unfinished copy has negative versions. So this is a copy that has lost its last commits, and may lack
-        // any part of the original's states.
+        // Only an unfinished rewrite has negative versions. So this is a rewrite that has lost its last commits, and
+        // may lack any part of the original's states.
         if (store.fileVersion().version() < 0) {
             throw new IllegalStateException("it has lost its end, and is at a version from before it was complete");
         }
@@ -76,7 +78,8 @@ public final class PartitionFile {
         this.lastSstableId = new AtomicLong(
                 manifest.sstables().stream().mapToLong(BlockSstable::id).max().orElse(0));
         this.current = new Snapshot(store, manifest, oldTree, passedRemovals);
-        // MVStore need not keep old pages by age: open snapshots and protectMarkedVersion protect those still needed.
+        // MVStore need not keep old pages by age: open snapshots and protectCheckpointedVersion protect those still
+        // needed.
         store.keepOldPages(0);
     }
 
@@ -141,7 +144,7 @@ public final class PartitionFile {
         return store.writtenBytes();
     }
 
-    /** The names of all maps in the file, including those of unfinished runs. */
+    /** The names of all maps in the file, including those of unfinished SSTables. */
     public Set<String> mapNames() {
         return store.mapNames();
     }
@@ -221,14 +224,14 @@ public final class PartitionFile {
                         manifest.sstables(), sstable -> sstable.summary().storedBytes());
     }
 
-    /** Writes the changes as the newest run, and fsyncs it. */
+    /** Writes the changes as the newest SSTable, and fsyncs it. */
     public void flush(Changes changes) {
         try (Snapshot before = snapshot()) {
             new Flush(this, before, changes).run();
         }
     }
 
-    /** Merges the runs that the {@link MergePolicy} names, if there are any. */
+    /** Merges the SSTables that the {@link MergePolicy} names, if there are any. */
     public void merge(Progress progress) {
         merge(this::dueSstables, progress);
     }
@@ -249,8 +252,8 @@ public final class PartitionFile {
     }
 
     /**
-     * Merges the full tier with the smallest runs, if there is one. This may interrupt another merge or a copy of the
-     * file, because it takes only runs that are newer than theirs.
+     * Merges the full tier with the smallest SSTables, if there is one. This may interrupt another merge or a rewrite
+     * of the file, because it takes only SSTables that are newer than theirs.
      */
     public void mergeTier(Progress progress) {
         merge(this::fullTier, progress);
@@ -272,7 +275,7 @@ public final class PartitionFile {
         }
     }
 
-    /** Keeps {@link #mergeTier} from this run and all older ones; null releases them. */
+    /** Keeps {@link #mergeTier} from this SSTable and all older ones; null releases them. */
     void reserve(@Nullable Sstable newest) {
         newestReserved = newest;
     }

@@ -33,7 +33,10 @@ final class PendingPages {
         this.map = map;
     }
 
-    /** About how much of the file a page takes. A bulk copy compares the sum with the one in the summary of the run. */
+    /**
+     * About how much of the file a page takes. A file transfer compares the sum with the one in the summary of the
+     * SSTable.
+     */
     static long storedBytes(byte[] key, byte[] value) {
         return PAGE_OVERHEAD_BYTES + 2L * key.length + value.length;
     }

@@ -4,9 +4,9 @@ import dev.gramme.storage.file.StoreRewrite;
 import java.util.concurrent.CancellationException;
 
 /**
- * Counts the bytes that background work on a partition's file has processed: a merge of its sorted runs, or a copy to a
- * new file. After each megabyte it calls the {@link StoreRewrite.Pace}, which may pause the work in favour of clients, or
- * cancel it. Not thread-safe.
+ * Counts the bytes that background work on a partition's file has processed: a merge of its SSTables, or a rewrite to a
+ * new file. After each megabyte it calls the {@link StoreRewrite.Pace}, which may pause the work in favour of clients,
+ * or cancel it. Not thread-safe.
  */
 public final class Progress {
     private static final int STEP_BYTES = 1 << 20;

@@ -3,9 +3,9 @@ package dev.gramme.storage.sstable;
 import java.util.stream.LongStream;
 
 /**
- * The original of a {@link FileRewrite}, while flushes go on adding runs to it. It holds the snapshot that the copy reads
- * in its current round, and keeps merges away from that snapshot's runs. Otherwise they could discard the marker of a
- * purged key that the copy already has.
+ * The original of a {@link FileRewrite}, while flushes go on adding SSTables to it. It holds the snapshot that the
+ * rewrite reads in its current round, and keeps merges away from that snapshot's SSTables. Otherwise they could discard
+ * the marker of a purged key that the rewrite already has.
  *
  * <p>The constructor, {@link #bytesBehind} and {@link #advance} must not overlap with a flush.
  */

@@ -4,7 +4,7 @@ import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateKeys;
 
 /**
- * The parts of a sorted run, in their order. A run holds the states of some keys, and indexes and sums derived from
+ * The parts of an SSTable, in their order. An SSTable holds the states of some keys, and indexes and sums derived from
  * them. The first byte of an entry's key is the ordinal of its section, so the order is part of the file format.
  *
  * <p>The rest of an entry's key usually names a stored key in one of two encodings. <em>By token</em>
@@ -25,9 +25,9 @@ public enum Section {
      * of these, by token: the expiry of each value that will become a stub ({@link Deadlines#stubIndex}).
      */
     ITEM_TIMES,
-    /** By bucket: how much this run adds to the number of its keys with a value, and to their bytes. */
+    /** By bucket: how much this SSTable adds to the number of its keys with a value, and to their bytes. */
     BUCKETS,
-    /** A single entry: how much this run adds to each leaf of the Merkle tree. A leaf is a sum of hashes. */
+    /** A single entry: how much this SSTable adds to each leaf of the Merkle tree. A leaf is a sum of hashes. */
     LEAVES;
 
     private static final Section[] ALL = values();
@@ -49,12 +49,12 @@ public enum Section {
         return new byte[] {(byte) ordinal()};
     }
 
-    /** Returns the key of the entry that holds the whole state of {@code record}, a key encoded by token. */
+    /** Returns the key of the entry that holds the whole state of {@code rowKey}, a key encoded by token. */
     static byte[] keyOfState(byte[] rowKey) {
         return StateKeys.hasSortKey(rowKey) ? RECORDS.key(IndexKeys.ofRowKey(rowKey)) : STATES.key(rowKey);
     }
 
-    /** Whether the entries of all runs add up. Otherwise the newest one wins. */
+    /** Whether the entries of all SSTables add up. Otherwise the newest one wins. */
     boolean isSummed() {
         return this == BUCKETS || this == LEAVES;
     }

@@ -27,15 +27,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read-only view of a partition's file ({@link PartitionFile}) after one commit. Later commits overwrite none of its pages
- * until it is closed. Any number of threads may read it at once, without a lock. Reads throw a
+ * A read-only view of a partition's file ({@link PartitionFile}) after one commit. Later commits overwrite none of its
+ * pages until it is closed. Any number of threads may read it at once, without a lock. Reads throw a
  * {@link StoreBrokenException} at damage.
  *
  * <p>For a sorted record, the section {@code STATES} has only a header with the state's digest, and the state is in
  * {@code RECORDS}, in the order of names.
  *
- * <p>A parameter {@code record} is any stored key, as {@link StateKeys} encodes it. A parameter {@code key} or
- * {@code from} is the key of a run's entry, which begins with its section.
+ * <p>A parameter {@code rowKey} is any stored key, as {@link StateKeys} encodes it. A parameter {@code key} or
+ * {@code from} is the key of an SSTable's entry, which begins with its section.
  */
 public final class Snapshot implements AutoCloseable {
     private final StateFile store;
@@ -43,7 +43,7 @@ public final class Snapshot implements AutoCloseable {
     private final @Nullable OldTree oldTree;
     private final List<Sstable> sstables;
     private final LargeValues values;
-    /** Counts the removal markers that cursors have passed. Many of them make a merge of the runs due. */
+    /** Counts the removal markers that cursors have passed. Many of them make a merge of the SSTables due. */
     private final LongAdder passedRemovals;
 
     private final Runnable unpin;
@@ -116,7 +116,7 @@ public final class Snapshot implements AutoCloseable {
         return entry == null ? 0 : entry.digest();
     }
 
-    /** The newest entry with this key, which belongs to {@code record}; null if there is none, or if it was removed. */
+    /** The newest entry with this key, which belongs to {@code rowKey}; null if there is none, or if it was removed. */
     public @Nullable SstableEntry find(byte[] key, byte[] rowKey) {
         return newest(rowKey, sstable -> sstable.find(key));
     }
@@ -125,7 +125,7 @@ public final class Snapshot implements AutoCloseable {
         return new Lookups();
     }
 
-    /** Finds the states of many keys, and keeps the last block of each run for the next one. Not thread-safe. */
+    /** Finds the states of many keys, and keeps the last block of each SSTable for the next one. Not thread-safe. */
     public final class Lookups {
         private final Map<Sstable, Block> lastBlocks = new HashMap<>();
 
@@ -210,11 +210,11 @@ public final class Snapshot implements AutoCloseable {
     /**
      * As {@link #cursor} over the states, but may return only their headers: see {@link DigestPages}.
      *
-     * @param isBeyond whether the caller stops before this later token. Runs that begin there are not read
+     * @param isBeyond whether the caller stops before this later token. SSTables that begin there are not read
      */
-    public EntryCursor digests(byte[] firstRecord, LongPredicate isBeyond) {
-        byte[] from = Section.STATES.key(firstRecord);
-        long firstToken = StateKeys.token(Arrays.copyOf(firstRecord, Long.BYTES));
+    public EntryCursor digests(byte[] firstRowKey, LongPredicate isBeyond) {
+        byte[] from = Section.STATES.key(firstRowKey);
+        long firstToken = StateKeys.token(Arrays.copyOf(firstRowKey, Long.BYTES));
         List<EntryCursor> cursors = sstables.stream()
                 .filter(sstable -> !(sstable instanceof BlockSstable blocks)
                         || blocks.summary().overlaps(firstToken, isBeyond))
@@ -224,18 +224,18 @@ public final class Snapshot implements AutoCloseable {
     }
 
     /**
-     * As {@link #cursor} over the states, but reads only the runs that may have the token of {@code firstRecord}. The
-     * caller must stop at the first entry with another token, which may be outdated.
+     * As {@link #cursor} over the states, but reads only the SSTables that may have the token of {@code firstRowKey}.
+     * The caller must stop at the first entry with another token, which may be outdated.
      */
-    public EntryCursor statesOfToken(byte[] firstRecord) {
-        long token = StateKeys.token(firstRecord);
+    public EntryCursor statesOfToken(byte[] firstRowKey) {
+        long token = StateKeys.token(firstRowKey);
         return MergingCursor.over(
                 sstables.stream().filter(sstable -> sstable.mayContain(token)).toList(),
-                Section.STATES.key(firstRecord),
+                Section.STATES.key(firstRowKey),
                 false);
     }
 
-    /** As {@link #cursor}, over ascending cursors of some of the runs, the newest first. */
+    /** As {@link #cursor}, over ascending cursors of some of the SSTables, the newest first. */
     public EntryCursor merged(List<EntryCursor> ofSstables) {
         return countingRemovals(new MergingCursor(ofSstables, false));
     }
@@ -250,11 +250,11 @@ public final class Snapshot implements AutoCloseable {
         };
     }
 
-    /** As {@link #cursor} over the states. It also checks each run's Bloom filters and pages of digests. */
-    public EntryCursor checkedStates(byte[] firstRecord) {
+    /** As {@link #cursor} over the states. It also checks each SSTable's Bloom filters and pages of digests. */
+    public EntryCursor checkedStates(byte[] firstRowKey) {
         List<EntryCursor> cursors = new ArrayList<>();
         for (Sstable sstable : sstables) {
-            EntryCursor entries = sstable.statesWithDigestCheck(Section.STATES.key(firstRecord));
+            EntryCursor entries = sstable.statesWithDigestCheck(Section.STATES.key(firstRowKey));
             cursors.add(() -> {
                 SstableEntry next = entries.next();
                 if (next != null && !sstable.mayContain(next.token())) {
@@ -275,7 +275,9 @@ public final class Snapshot implements AutoCloseable {
         return sstables.stream().anyMatch(sstable -> sstable.mayBeDue(cause, wallMillis));
     }
 
-    /** Reads the {@linkplain Sstable#endOfStretch stretches} and {@link ParentFilters}, which verifies their checksums. */
+    /**
+     * Reads the {@linkplain Sstable#endOfStretch stretches} and {@link ParentFilters}, which verifies their checksums.
+     */
     public void readListingAids() {
         manifest.sstables().forEach(BlockSstable::readListingAids);
     }

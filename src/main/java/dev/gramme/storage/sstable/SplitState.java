@@ -21,10 +21,10 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Encodes a key's state for a sorted run of a partition's file, with its large parts stored outside the run
- * ({@link LargeValues}), so that merging runs does not copy them. The parts are the value of each sibling and, for a
- * key of a strong bucket, two byte strings of its Paxos {@link Register}: the recent requests, and the changes that its
- * change stream has not published yet.
+ * Encodes a key's state for an SSTable of a partition's file, with its large parts stored outside the SSTable
+ * ({@link LargeValues}), so that merging SSTables does not copy them. The parts are the value of each sibling and, for
+ * a key of a strong bucket, two byte strings of its Paxos {@link Register}: the recent requests, and the changes that
+ * its change stream has not published yet.
  *
  * <p>The encoding has the header of the {@link MemtableEntry} (digest and visibility), the size of that whole entry (4
  * bytes), the number of parts, for each part a flag and the reference if it is large, and the state with empty bytes in

@@ -3,20 +3,23 @@ package dev.gramme.storage.sstable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One of the layers of a partition's file, like an SSTable: sorted entries that never change. A read asks the runs from
- * the newest to the oldest. The first byte of an entry's key names its {@link Section}, such as the states or an index.
+ * An SSTable (sorted string table), one of the layers of a partition's file: sorted entries that never change. A read
+ * asks the SSTables from the newest to the oldest. The first byte of an entry's key names its {@link Section}, such as
+ * the states or an index.
  *
- * <p>Any number of threads may read a run. A read that meets damage throws a {@code StoreBrokenException}: it never
- * reports an entry as absent, because an older run would then answer.
+ * <p>Any number of threads may read an SSTable. A read that meets damage throws a {@code StoreBrokenException}: it
+ * never reports an entry as absent, because an older SSTable would then answer.
  */
 public sealed interface Sstable permits BlockSstable, OldTree {
     /**
-     * False if the run has no entry, in any section, for a key with this token. It may read a Bloom filter from the
+     * False if the SSTable has no entry, in any section, for a key with this token. It may read a Bloom filter from the
      * disk.
      */
     boolean mayContain(long token);
 
-    /** False if the run has no entry for a record beneath this key, which is encoded by name. It may read a filter. */
+    /**
+     * False if the SSTable has no entry for a record beneath this key, which is encoded by name. It may read a filter.
+     */
     default boolean mayHaveRecordsOf(byte[] parent) {
         return true;
     }
@@ -32,12 +35,12 @@ public sealed interface Sstable permits BlockSstable, OldTree {
     boolean has(Section section);
 
     /**
-     * False if no key of the run has reached a deadline of this cause by {@code wallMillis}. A cause stands for the
+     * False if no key of the SSTable has reached a deadline of this cause by {@code wallMillis}. A cause stands for the
      * purge of tombstones, for stubs, or for one time-to-live attribute of a table: see {@link Deadlines}.
      */
     boolean mayBeDue(int cause, long wallMillis);
 
-    /** The slices of the run's index for purges or for stubs; null if it has no such index. */
+    /** The slices of the SSTable's index for purges or for stubs; null if it has no such index. */
     default Deadlines.@Nullable Slices slices(int cause) {
         return null;
     }
@@ -57,8 +60,8 @@ public sealed interface Sstable permits BlockSstable, OldTree {
 
     /**
      * Returns the key at which a walk reaches the end of the <em>stretch</em> that includes this key. A stretch is a
-     * long sequence of tombstones and removal markers in {@code RECORDS} or {@code NAMES}. If the run has recorded none
-     * here, the result is the key itself.
+     * long sequence of tombstones and removal markers in {@code RECORDS} or {@code NAMES}. If the SSTable has recorded
+     * none here, the result is the key itself.
      */
     default byte[] endOfStretch(byte[] key, boolean backwards) {
         return key;

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * One key-value pair of a sorted run. One stored key has entries in several {@linkplain Section sections}.
+ * One key-value pair of an SSTable. One stored key has entries in several {@linkplain Section sections}.
  *
  * <p>A value that stands for a state begins with a <em>header</em> of 9 bytes, as a {@link MemtableEntry} does: the
  * state's digest and its {@link #visibility}. The encoded state follows, except in an entry that {@linkplain #isHeader
@@ -21,12 +21,13 @@ public record SstableEntry(byte[] key, Kind kind, byte[] value) {
     /** The ordinals are stored on the disk, so the order must not change. */
     public enum Kind {
         /**
-         * The key was removed, and this marker hides its entries in older runs. The value is the first 8 bytes of the
-         * key's token, with which a merge asks the Bloom filters of those runs whether the marker is still needed.
+         * The key was removed, and this marker hides its entries in older SSTables. The value is the first 8 bytes of
+         * the key's token, with which a merge asks the Bloom filters of those SSTables whether the marker is still
+         * needed.
          */
         REMOVAL,
         PLAIN,
-        /** A state whose large values are stored outside the run, and only referred to: see {@link SplitState}. */
+        /** A state whose large values are stored outside the SSTable, and only referred to: see {@link SplitState}. */
         SPLIT,
         /** A state that was read from the B-tree of an earlier release ({@link OldTree}), still in that encoding. */
         OLD

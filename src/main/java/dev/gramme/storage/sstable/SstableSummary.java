@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import java.util.function.LongPredicate;
 
 /**
- * The facts about one sorted run (an SSTable within a partition's file) that stay in memory while the file is open.
- * With them, reads skip the run or find the right one of its Bloom filters, each of which covers a range of tokens, and
- * merges are planned.
+ * The facts about one SSTable of a partition's file that stay in memory while the file is open. With them, reads skip
+ * the SSTable or find the right one of its Bloom filters, each of which covers a range of tokens, and merges are
+ * planned.
  *
- * @param sections a bit for each {@link Section} (part of the run) with entries, by its ordinal, and
+ * @param sections a bit for each {@link Section} (part of the SSTable) with entries, by its ordinal, and
  *     {@link #DIGEST_PAGES}
- * @param storedBytes about how much of the file the run takes
- * @param weight the uncompressed size of the run's states and their removals: see {@link SstableEntry#weight}
+ * @param storedBytes about how much of the file the SSTable takes
+ * @param weight the uncompressed size of the SSTable's states and their removals: see {@link SstableEntry#weight}
  * @param filterStarts the lowest token of each filter
  * @param lastToken the highest token of the last filter
  * @param earliest the earliest time at which a key may be purged or expire, for each group of {@link Deadlines}
@@ -25,7 +25,7 @@ import java.util.function.LongPredicate;
 @SuppressWarnings("ArrayRecordComponent")
 record SstableSummary(
         int sections, long storedBytes, long weight, long[] filterStarts, long lastToken, Map<Integer, Long> earliest) {
-    /** The bit that says that the run has {@link DigestPages}. Older versions ignore it. */
+    /** The bit that says that the SSTable has {@link DigestPages}. Older versions ignore it. */
     static final int DIGEST_PAGES = 1 << 31;
 
     SstableSummary {
@@ -59,14 +59,14 @@ record SstableSummary(
         return new SstableSummary(sections, storedBytes, weight, filterStarts, lastToken, earliest);
     }
 
-    /** Whether the run's tokens reach into the range from {@code first} up to those that are beyond it. */
+    /** Whether the SSTable's tokens reach into the range from {@code first} up to those that are beyond it. */
     boolean overlaps(long first, LongPredicate isBeyond) {
         return filterStarts.length > 0
                 && Long.compareUnsigned(first, lastToken) <= 0
                 && (Long.compareUnsigned(filterStarts[0], first) <= 0 || !isBeyond.test(filterStarts[0]));
     }
 
-    /** The number of the filter that covers the token; -1 if the token lies outside the run. */
+    /** The number of the filter that covers the token; -1 if the token lies outside the SSTable. */
     int filterOf(long token) {
         if (Long.compareUnsigned(token, lastToken) > 0) {
             return -1;

@@ -15,10 +15,10 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one new sorted run into a partition's file, for a {@link Flush} or a {@link Merge}. It takes entries in the
+ * Writes one new SSTable into a partition's file, for a {@link Flush} or a {@link Merge}. It takes entries in the
  * order of their keys, packs them into compressed blocks, and builds Bloom filters over the tokens on the way. Each
- * {@link Section} begins a new block. Readers see the run only when {@link #finish} has committed a manifest that names
- * it. Not thread-safe.
+ * {@link Section} begins a new block. Readers see the SSTable only when {@link #finish} has committed a manifest that
+ * names it. Not thread-safe.
  */
 final class SstableWriter {
     /** A block ends when it has this size before compression. A larger entry gets a block of its own. */
@@ -30,7 +30,7 @@ final class SstableWriter {
     /** After so many adjacent blocks of one input, it is worth one short block to get in step with that input. */
     private static final int MIN_STREAK_BLOCKS = 8;
 
-    /** A smaller run is quickly read, and gets no {@link StateTraits}. */
+    /** A smaller SSTable is quickly read, and gets no {@link StateTraits}. */
     private static final int MIN_BYTES_FOR_TRAITS = 256 << 10;
 
     private final PartitionFile file;
@@ -58,7 +58,7 @@ final class SstableWriter {
 
     /**
      * The earliest time at which a key may be purged or expire, for each group of {@link Deadlines}, so that searches
-     * can skip the run.
+     * can skip the SSTable.
      */
     private final Map<Integer, Long> earliest = new HashMap<>();
     /** One bit for each {@link Section} that has entries. */
@@ -162,7 +162,7 @@ final class SstableWriter {
             }
         } catch (RuntimeException undecodable) {
             // This state can't be decoded, which its readers will report. It must not keep its neighbours from being
-            // written, so the run goes without traits.
+            // written, so the SSTable goes without traits.
             traits = null;
         }
     }
@@ -217,9 +217,9 @@ final class SstableWriter {
     }
 
     /**
-     * Commits the rest of the run together with a new manifest.
+     * Commits the rest of the SSTable together with a new manifest.
      *
-     * @param change receives the current manifest and the run, or an empty list if the run has no entries
+     * @param change receives the current manifest and the SSTable, or an empty list if the SSTable has no entries
      */
     void finish(BiFunction<Manifest, List<BlockSstable>, Manifest> change) {
         if (sections == 0) {

@@ -6,9 +6,9 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.antientropy.MerkleTree;
 
 /**
- * Encodes what one sorted run (an SSTable within a partition's file) adds to an array of numbers, such as the leaves of
- * the Merkle tree. The file's value of each number is the sum over all runs, so a new run stores only differences, and
- * a merge of runs adds them up.
+ * Encodes what one SSTable of a partition's file adds to an array of numbers, such as the leaves of the Merkle tree.
+ * The file's value of each number is the sum over all SSTables, so a new SSTable stores only differences, and a merge
+ * of SSTables adds them up.
  *
  * <p>The encoding is the array's length, and then the index and the amount of each number that changes. If none does,
  * it is empty.

@@ -1,7 +1,7 @@
 package dev.gramme.storage.sstable;
 
 /**
- * Adjacent runs of similar size that are due for a merge: see {@link MergePolicy}.
+ * Adjacent SSTables of similar size that are due for a merge: see {@link MergePolicy}.
  *
  * @param sstables 0 if no tier is full
  * @param depth how many of them cover the same token, on average

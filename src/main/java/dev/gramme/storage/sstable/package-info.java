@@ -1,14 +1,15 @@
 /**
- * The inside of a partition's file: a log-structured merge tree (O'Neil et al. 1996) of sorted runs, in one MVStore.
+ * The inside of a partition's file: a log-structured merge tree (O'Neil et al. 1996) of SSTables, in one MVStore.
  *
- * <p><b>Runs.</b> A {@link Flush} writes one new map, a run, which never changes. It consists of compressed
- * {@linkplain Block blocks} in several {@linkplain Section sections}, and of Bloom filters that tell a read which runs
- * to skip. The newest entry of a key wins. A {@link Merge} replaces runs of similar size by one ({@link MergePolicy}).
- * {@link LargeValues} lie outside the runs.
+ * <p><b>SSTables.</b> A {@link Flush} writes one new map of sorted entries, an {@linkplain Sstable SSTable}, which
+ * never changes. It consists of compressed {@linkplain Block blocks} in several {@linkplain Section sections}, and of
+ * Bloom filters that tell a read which SSTables to skip. The newest entry of a key wins. A {@link Merge} replaces
+ * SSTables of similar size by one ({@link MergePolicy}). {@link LargeValues} lie outside the SSTables.
  *
- * <p><b>Example.</b> Run 1 has {@code k=a}, and run 2 has {@code k=b}. Later {@code k} is deleted and purged, so run 3
- * has a <em>removal marker</em> for it. A read stops at that marker, and finds no key. A merge of runs 2 and 3 drops
- * {@code k=b} but keeps the marker, because run 1 may have the key. A merge of all three drops the marker too.
+ * <p><b>Example.</b> SSTable 1 has {@code k=a}, and SSTable 2 has {@code k=b}. Later {@code k} is deleted and purged,
+ * so SSTable 3 has a <em>removal marker</em> for it. A read stops at that marker, and finds no key. A merge of SSTables
+ * 2 and 3 drops {@code k=b} but keeps the marker, because SSTable 1 may have the key. A merge of all three drops the
+ * marker too.
  *
  * <p><b>Atomicity.</b> Flushes and merges commit in pieces, so they need little memory. Their output counts only from
  * the commit whose {@link Manifest} names it. Readers use the {@link Snapshot} of one commit.
@@ -17,8 +18,8 @@
  * one, and the manifest names its commit. So a read that can't rule out a newer entry fails, and {@link IntactStates}
  * leaves its key out.
  *
- * <p><b>Copies.</b> A {@link FileRewrite} gives space back to the file system, replaces a damaged file, or converts the
- * {@link OldTree} of an earlier release.
+ * <p><b>Rewrites.</b> A {@link FileRewrite} gives space back to the file system, replaces a damaged file, or converts
+ * the {@link OldTree} of an earlier release.
  */
 @NullMarked
 package dev.gramme.storage.sstable;

@@ -21,7 +21,7 @@ import java.util.Set;
 
 /**
  * Applies mutations in memory, to the partitions' states and the hints, so that readers see them before they are
- * durable. The caller also appends them as one log record, which the log may refuse, for example on a full disk. After
+ * durable. The caller also appends them as one log entry, which the log may refuse, for example on a full disk. After
  * a crash, the mutations in the log are applied here again. Pending updates are stored among the hints.
  */
 public final class MutationApplier {
@@ -36,11 +36,11 @@ public final class MutationApplier {
     }
 
     /**
-     * Applies the mutations of one log record. Readers see them when this returns, and keep seeing them if the log
-     * refuses the record, with one exception: dropping or quarantining a partition is undone, and so are the states
-     * that follow it in the same record.
+     * Applies the mutations of one log entry. Readers see them when this returns, and keep seeing them if the log
+     * refuses the entry, with one exception: dropping or quarantining a partition is undone, and so are the states
+     * that follow it in the same entry.
      *
-     * @return the callback to use for this record, which calls {@code done} in the end
+     * @return the callback to use for this entry, which calls {@code done} in the end
      */
     public PersistCallback apply(LogEntry logEntry, PersistCallback done) {
         List<Mutation> mutations = logEntry.mutations();
@@ -71,8 +71,8 @@ public final class MutationApplier {
     }
 
     /**
-     * Whether the log record may keep its deltas. Call this before {@link #apply}. Each delta must begin at the state
-     * that the key has now, which a purge, a drop or damage may have removed since the delta was made. A log record
+     * Whether the log entry may keep its deltas. Call this before {@link #apply}. Each delta must begin at the state
+     * that the key has now, which a purge, a drop or damage may have removed since the delta was made. A log entry
      * that sets a key twice, purges or drops is never trusted, because it may change that state itself.
      */
     public boolean hasBases(LogEntry logEntry) {

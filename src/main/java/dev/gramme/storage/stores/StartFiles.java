@@ -69,7 +69,7 @@ public record StartFiles(IncompletePartitionsFile incomplete, LogEndMarker logEn
 
     /**
      * The numbers of the data files that exist: the partition's number, or Q for the hint file. They are needed if the
-     * mark is missing, damaged or from an older release, and so may not name all valid files.
+     * checkpoint file is missing, damaged or from an older release, and so may not name all valid files.
      */
     private static List<Integer> files(DataDirectory directory, int partitions) {
         return IntStream.rangeClosed(0, partitions)

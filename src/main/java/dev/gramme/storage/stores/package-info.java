@@ -4,8 +4,8 @@
  * {@link MutationApplier}, so a mutation means the same before and after a crash.
  *
  * <p>For example, n1 stores a key of partition 7 and a hint for n3, and crashes before the next checkpoint. At its
- * start it reads the metadata files ({@link StartFiles}), and replays both mutations into memory. It skips those in
- * older segments, which the files already contain.
+ * start it reads the metadata files ({@link StartFiles}), and replays both mutations into memory. It skips a mutation
+ * if the checkpoint file says that its data file no longer needs that log segment.
  */
 @NullMarked
 package dev.gramme.storage.stores;

@@ -16,8 +16,8 @@ class TimelinesTest {
     private static final long SLEEP_MILLIS = 100;
 
     /** Something that lasts for the first part of each period. */
-    private record Spells(long millis, long periodMillis) {
-        static final Spells NONE = new Spells(0, 1);
+    private record Episodes(long millis, long periodMillis) {
+        static final Episodes NONE = new Episodes(0, 1);
 
         long age(long nowMillis) {
             return left(nowMillis) > 0 ? nowMillis % periodMillis : 0;
@@ -30,8 +30,8 @@ class TimelinesTest {
 
     private static final class Node {
         final Sensors sensors = new Sensors();
-        Spells pauses = Spells.NONE;
-        Spells diskStalls = Spells.NONE;
+        Episodes pauses = Episodes.NONE;
+        Episodes diskStalls = Episodes.NONE;
         long readMillis = 1;
         long failedOf500;
         private long nowMillis;
@@ -85,16 +85,16 @@ class TimelinesTest {
     @ParameterizedTest
     @CsvSource({"2500, 2520", "2500, 10000", "500, 1000"})
     void a_stalling_disk(long millis, long periodMillis) {
-        sick.diskStalls = new Spells(millis, periodMillis);
-        assertNamedUntilCured("writes were overdue", () -> sick.diskStalls = Spells.NONE);
+        sick.diskStalls = new Episodes(millis, periodMillis);
+        assertNamedUntilCured("writes were overdue", () -> sick.diskStalls = Episodes.NONE);
     }
 
     @ParameterizedTest
     @CsvSource({"450, 1050, 0", "1500, 4500, 0", "550, 1050, 200"})
     void a_stuttering_process_even_on_a_busy_host(long millis, long periodMillis, long millisOfAll) {
-        Spells ofHost = new Spells(millisOfAll, 1_000);
+        Episodes ofHost = new Episodes(millisOfAll, 1_000);
         nodes.values().forEach(node -> node.pauses = ofHost);
-        sick.pauses = new Spells(millis, periodMillis);
+        sick.pauses = new Episodes(millis, periodMillis);
         assertNamedUntilCured("it was paused", () -> sick.pauses = ofHost);
     }
 
@@ -114,7 +114,7 @@ class TimelinesTest {
 
     @Test
     void the_members_of_a_starved_host_are_named_only_while_clients_suffer() {
-        nodes.values().forEach(node -> node.pauses = new Spells(200, 1_000));
+        nodes.values().forEach(node -> node.pauses = new Episodes(200, 1_000));
         assertThat(titlesAfter(30)).isEmpty();
         sick.failedOf500 = 12;
         assertThat(titlesAfter(1))

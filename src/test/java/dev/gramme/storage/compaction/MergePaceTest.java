@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class MergePaceTest {
     @ParameterizedTest
     @CsvSource({"8, 0", "24, 0", "28, 10", "44, 50", "64, 90"})
-    void the_log_pauses_longer_as_more_runs_wait_but_never_all_the_time(int sstables, int percent) {
+    void the_log_pauses_longer_as_more_sstables_wait_but_never_all_the_time(int sstables, int percent) {
         MergePace pace = new MergePace(1);
         pace.setWaitingSstables(sstables);
 

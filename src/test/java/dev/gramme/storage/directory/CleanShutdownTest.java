@@ -80,7 +80,7 @@ class CleanShutdownTest {
         createComplete(directory());
         Path saved = temporary.resolve("identity before");
         Files.copy(directory().resolve("identity"), saved);
-        // The start dies when the identity is new and the mark is still there.
+        // The start dies when the identity is new and the marker is still there.
         FaultyDisk dying = new FaultyDisk();
         dying.left.set(0);
         assertThrows(DataDirectoryException.class, () -> NodeStorage.open(settings(directory()), dying));
@@ -91,7 +91,7 @@ class CleanShutdownTest {
             assertFalse(storage.status().keepsActors());
             assertEquals(state(1, "one"), read(storage, 1));
         }
-        // The start dies when the mark is gone.
+        // The start dies when the marker is gone.
         open().crash();
         try (NodeStorage storage = open()) {
             assertEquals(Set.of(), incomplete(storage));
@@ -113,7 +113,7 @@ class CleanShutdownTest {
     }
 
     @Test
-    void the_mark_of_a_clean_shutdown_tells_its_file_from_others() {
+    void the_marker_of_a_clean_shutdown_tells_its_file_from_others() {
         CleanShutdownMarker marker = new CleanShutdownMarker("7", "100", "90");
         assertTrue(marker.matches(marker.text()));
         assertTrue(marker.isSameFile("7@101@90"));

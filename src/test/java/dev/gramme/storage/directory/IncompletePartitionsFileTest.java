@@ -234,7 +234,7 @@ class IncompletePartitionsFileTest {
     }
 
     @Test
-    void without_the_mark_of_the_logs_end_all_partitions_are_incomplete() throws IOException {
+    void without_the_marker_of_the_logs_end_all_partitions_are_incomplete() throws IOException {
         createComplete(directory());
         Files.delete(directory().resolve(LogEndMarker.NAME));
         try (NodeStorage storage = open()) {
@@ -296,7 +296,7 @@ class IncompletePartitionsFileTest {
         Files.delete(files(directory().resolve("partitions"), "0001.mv").get(0));
         assertEquals(1, Fixture.scan(storage, 1, 1_000).size(), "the state in the memtable");
         assertTrue(storage.incompletePartitions().isIncomplete(1));
-        assertFalse(storage.merkleTrees().isReady(1), "it covers the lost records");
+        assertFalse(storage.merkleTrees().isReady(1), "it covers the lost rows");
         storage.crash();
     }
 
@@ -380,7 +380,7 @@ class IncompletePartitionsFileTest {
     }
 
     @Test
-    void readiness_awaits_what_was_lacking_at_the_start_but_no_later_damage(@TempDir Path root) throws IOException {
+    void readiness_awaits_what_was_incomplete_at_the_start_but_no_later_damage(@TempDir Path root) throws IOException {
         IncompletePartitionsFile file = IncompletePartitionsFile.createWithAll(root, 2);
         file.markComplete(0, file.lossOf(0), 1);
         file.markIncomplete(0);

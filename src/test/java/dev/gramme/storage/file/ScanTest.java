@@ -210,7 +210,7 @@ class ScanTest {
     }
 
     @Test
-    void records_lie_in_the_order_of_keys() {
+    void rows_lie_in_the_order_of_keys() {
         Random random = new Random(9);
         String letters = "abcxyzABZ019.-_";
         Key before = Key.of("a", "x");

@@ -100,7 +100,8 @@ class HintRewriteTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_copy_ends_with_the_changes_of_the_checkpoints_between_its_parts(boolean isMarked) throws IOException {
+    void a_rewrite_ends_with_the_changes_of_the_checkpoints_between_its_parts(boolean isCheckpointed)
+            throws IOException {
         change(300);
         IntStream.range(0, KEYS / 2).forEach(number -> set(number, 50_000));
         checkpoint();
@@ -115,7 +116,7 @@ class HintRewriteTest {
         assertThat(isReplaced).isTrue();
         assertThat(parts).hasValueGreaterThan(1);
         check();
-        if (isMarked) {
+        if (isCheckpointed) {
             change(20);
         }
         disk.left.set(0);
@@ -126,7 +127,7 @@ class HintRewriteTest {
     }
 
     @RepeatedTest(3)
-    void a_checkpoint_waits_for_one_part_of_a_copy_that_never_pauses() throws Exception {
+    void a_checkpoint_waits_for_one_part_of_a_rewrite_that_never_pauses() throws Exception {
         for (int number = 0; number < 8; number++) {
             set(number, 1_100_000);
         }
@@ -168,7 +169,7 @@ class HintRewriteTest {
     }
 
     @Test
-    void a_failure_of_the_copy_does_not_fail_the_checkpoint() {
+    void a_failure_of_the_rewrite_does_not_fail_the_checkpoint() {
         change(300);
 
         assertThatThrownBy(() -> Fixture.hintFile(storage).compact(bytes -> {
@@ -183,7 +184,7 @@ class HintRewriteTest {
     }
 
     @Test
-    void a_copy_has_each_large_hint_once() throws IOException {
+    void a_rewrite_has_each_large_hint_once() throws IOException {
         for (int number = 0; number < 4; number++) {
             set(number, 1_100_000);
         }
@@ -209,7 +210,7 @@ class HintRewriteTest {
     }
 
     @Test
-    void a_copy_outruns_large_checkpoints_and_has_its_room_reserved() throws IOException {
+    void a_rewrite_outruns_large_checkpoints_and_has_its_room_reserved() throws IOException {
         for (int number = 0; number < KEYS; number++) {
             set(number, 50_000);
         }
@@ -218,7 +219,7 @@ class HintRewriteTest {
 
         boolean isReplaced = Fixture.hintFile(storage).compact(bytes -> {
             if (checkpoints.incrementAndGet() == 1) {
-                assertThat(Fixture.reservedForCopies(storage)).isBetween(8_000_000L, 10_000_000L);
+                assertThat(Fixture.reservedForRewrites(storage)).isBetween(8_000_000L, 10_000_000L);
             }
             change(60);
             return true;
@@ -226,7 +227,7 @@ class HintRewriteTest {
 
         assertThat(isReplaced).isTrue();
         assertThat(checkpoints).hasValueBetween(1, 2);
-        assertThat(Fixture.reservedForCopies(storage)).isZero();
+        assertThat(Fixture.reservedForRewrites(storage)).isZero();
         check();
     }
 }

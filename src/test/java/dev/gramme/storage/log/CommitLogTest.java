@@ -155,7 +155,7 @@ class CommitLogTest {
     }
 
     @Test
-    void the_log_counts_as_stalled_while_a_record_waits_even_without_an_fsync_in_progress() throws IOException {
+    void the_log_counts_as_stalled_while_an_entry_waits_even_without_an_fsync_in_progress() throws IOException {
         CommitLog queue = open(settings);
         assertThat(queue.stalledNanos()).isZero();
         queue.append(LogEntry.of(List.of(mutation(1, 10))), outcome -> {});

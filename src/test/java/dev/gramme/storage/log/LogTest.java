@@ -240,7 +240,7 @@ class LogTest {
     }
 
     @Test
-    void a_torn_fsync_mark_is_no_damage() throws IOException {
+    void a_torn_fsync_marker_is_no_damage() throws IOException {
         long end = write(writer(4096), 2, true).getLast();
         for (int at = 0; at < LogFormat.MARKER_BYTES; at++) {
             flip(onlySegment(), end + at);

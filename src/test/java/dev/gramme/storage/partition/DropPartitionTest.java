@@ -146,7 +146,7 @@ class DropPartitionTest {
     }
 
     @Test
-    void a_refused_quarantine_is_undone_with_the_states_of_its_record_but_not_with_later_ones() {
+    void a_refused_quarantine_is_undone_with_the_states_of_its_log_entry_but_not_with_later_ones() {
         try (NodeStorage storage = NodeStorage.open(settings(directory()))) {
             fill(storage, 0, 3, "whole");
             assertTrue(storage.checkpoint());
@@ -242,9 +242,9 @@ class DropPartitionTest {
     @Test
     void a_crash_between_deleting_the_file_and_cutting_the_log_is_no_damage() throws IOException {
         for (String after : List.of("", "regained")) {
-            for (boolean markWritten : new boolean[] {false, true}) {
-                Path node = temporary.resolve("whole" + after + markWritten);
-                Path crashed = temporary.resolve("crashed" + after + markWritten);
+            for (boolean isCheckpointWritten : new boolean[] {false, true}) {
+                Path node = temporary.resolve("whole" + after + isCheckpointWritten);
+                Path crashed = temporary.resolve("crashed" + after + isCheckpointWritten);
                 NodeStorage storage = NodeStorage.open(settings(node));
                 fill(storage, 0, 10, "old");
                 assertTrue(storage.checkpoint());
@@ -256,10 +256,10 @@ class DropPartitionTest {
                 Fixture.copy(node, crashed);
                 assertTrue(storage.checkpoint());
                 storage.crash();
-                // The log is from before the checkpoint, the partition's file from after it, and the mark from one or
-                // the other.
+                // The log is from before the checkpoint, the partition's file from after it, and the checkpoint file
+                // from one or the other.
                 takeOver(node, crashed, "partitions/0001.mv");
-                if (markWritten) {
+                if (isCheckpointWritten) {
                     takeOver(node, crashed, "checkpoint");
                 }
                 checkOnlyRegained(crashed, after);

@@ -154,7 +154,7 @@ class KeyListingTest {
 
     @Test
     void a_listing_shows_what_was_written_in_memory_in_files_and_after_crashes() {
-        for (int run = 0; run < 4; run++) {
+        for (int round = 0; round < 4; round++) {
             NodeStorage storage = NodeStorage.open(settings(directory));
             for (int i = 0; i < 600; i++) {
                 change(storage);
@@ -166,7 +166,7 @@ class KeyListingTest {
                 }
             }
             persistNow(storage, new Mutation.Barrier(0));
-            if (run % 2 == 0) {
+            if (round % 2 == 0) {
                 storage.crash();
             } else {
                 storage.close();

@@ -82,7 +82,7 @@ class MemtableFlusherTest {
     }
 
     @Test
-    void no_file_forgets_a_purged_key_before_the_mark_has_the_fence() throws IOException {
+    void no_file_forgets_a_purged_key_before_the_checkpoint_file_has_the_fence() throws IOException {
         set(1, key(1), state(1, "before"));
         assertTrue(states.flusher().flush(1));
 
@@ -91,7 +91,7 @@ class MemtableFlusherTest {
         assertEquals(VersionSet.EMPTY, states.read(1, key(1)));
         assertTrue(states.flusher().needsCheckpoint(1));
         assertFalse(states.flusher().flush(1));
-        states.flusher().marked(states.flusher().purgedFences());
+        states.flusher().checkpointed(states.flusher().purgedFences());
         assertTrue(states.flusher().flush(1));
         assertEquals(VersionSet.EMPTY, states.read(1, key(1)));
     }

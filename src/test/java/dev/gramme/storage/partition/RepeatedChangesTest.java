@@ -21,7 +21,7 @@ class RepeatedChangesTest {
     private final PartitionMemtable memtable = new PartitionMemtable(new Cells(), PurgeFence.NONE);
     private final List<VersionSet> logged = new ArrayList<>();
 
-    /** A state that fills a record. */
+    /** A state that fills a log entry. */
     private static VersionSet large(int counter) {
         return state(counter, "x".repeat(RepeatedChanges.LOG_ENTRY_BYTES));
     }
@@ -31,10 +31,10 @@ class RepeatedChangesTest {
         memtable.set(key(9), MemtableEntry.of(state));
     }
 
-    /** @param meanwhile runs when the log gets a record */
+    /** @param meanwhile runs when the log gets an entry */
     private boolean write(Outcome outcome, Runnable meanwhile) {
         return RepeatedChanges.write(1, memtable, (logEntry, done) -> {
-            assertTrue(Thread.holdsLock(memtable), "a change could come between the record and its place in the log");
+            assertTrue(Thread.holdsLock(memtable), "a change could come between the entry and its place in the log");
             for (Mutation mutation : logEntry) {
                 if (mutation instanceof Mutation.SetState set) {
                     logged.add(set.state());
@@ -47,14 +47,14 @@ class RepeatedChangesTest {
     }
 
     @Test
-    void each_record_has_the_newest_states() {
+    void each_log_entry_has_the_newest_states() {
         setBoth(large(1));
         assertTrue(write(Outcome.DURABLE, () -> setBoth(large(2))));
         assertEquals(List.of(large(1), large(2)), logged);
     }
 
     @Test
-    void nothing_counts_as_written_if_the_log_refuses_a_record() {
+    void nothing_counts_as_written_if_the_log_refuses_an_entry() {
         setBoth(large(1));
         assertFalse(write(Outcome.FULL, () -> {}));
         assertEquals(1, logged.size());

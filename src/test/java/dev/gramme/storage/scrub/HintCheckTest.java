@@ -72,7 +72,7 @@ class HintCheckTest {
     }
 
     @Test
-    void the_scrub_continues_in_a_copy_that_has_replaced_the_file() throws IOException {
+    void the_scrub_continues_in_the_new_file_after_a_rewrite() throws IOException {
         assertThat(file.compact(bytes -> true)).isTrue();
 
         assertThat(readRest()).isEqualTo(HINTS);

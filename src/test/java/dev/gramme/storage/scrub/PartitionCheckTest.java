@@ -54,10 +54,10 @@ class PartitionCheckTest {
     }
 
     private void fill(int keys, int sstables, int valueBytes) {
-        for (int run = 0; run < sstables; run++) {
+        for (int sstable = 0; sstable < sstables; sstable++) {
             Fixture.flushSstable(
                     storage,
-                    IntStream.range(run * keys / sstables, (run + 1) * keys / sstables),
+                    IntStream.range(sstable * keys / sstables, (sstable + 1) * keys / sstables),
                     valueBytes,
                     ++counter);
         }
@@ -98,12 +98,13 @@ class PartitionCheckTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void runs_that_are_merged_away_or_copied_during_the_scrub_are_no_damage(boolean isCopy) throws IOException {
+    void sstables_that_are_merged_away_or_rewritten_during_the_scrub_are_no_damage(boolean isRewrite)
+            throws IOException {
         fill(500, 8, 9_000);
         assertThat(readSoundSlice()).isTrue();
 
-        // The later runs could take the space of those that the scrub is reading.
-        files.compaction().run(new PartitionCompaction.Task(0, isCopy), bytes -> true);
+        // The later SSTables could take the space of those that the scrub is reading.
+        files.compaction().run(new PartitionCompaction.Task(0, isRewrite), bytes -> true);
         fill(500, 5, 9_000);
         int slices = 0;
         while (readSoundSlice()) {

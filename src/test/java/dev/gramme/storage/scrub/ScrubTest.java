@@ -219,7 +219,7 @@ class ScrubTest {
         }
     }
 
-    /** The record then has a right checksum over a wrong state. */
+    /** The row then has a right checksum over a wrong state. */
     @Test
     void a_value_that_was_altered_in_memory_is_not_taken_for_whole() throws IOException {
         VersionSet state = Fixture.state(1, "value");
@@ -265,7 +265,7 @@ class ScrubTest {
     }
 
     @Test
-    void an_index_that_does_not_match_the_records_is_found_and_built_again() {
+    void an_index_that_does_not_match_the_rows_is_found_and_built_again() {
         Key first = IntStream.range(KEYS, 2 * KEYS)
                 .mapToObj(i -> key(1 + i * PARTITIONS))
                 .min(Key::compareTo)
@@ -365,7 +365,7 @@ class ScrubTest {
             flip(directory.resolve("buckets"), 1);
             long checkpoints = storage.status().checkpoints();
             assertEquals(3, scrubbed(storage).findingCount());
-            await(() -> storage.status().checkpoints() > checkpoints, "the checkpoint's mark is not written again");
+            await(() -> storage.status().checkpoints() > checkpoints, "the checkpoint file is not written again");
             assertEquals(3, scrubbed(storage).findingCount());
             assertTrue(Files.exists(directory.resolve("quarantine").resolve("identity")));
             storage.crash();

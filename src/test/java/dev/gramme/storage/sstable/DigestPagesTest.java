@@ -70,9 +70,12 @@ class DigestPagesTest {
     @ValueSource(ints = {2_000, 20_000})
     @Tag("slow")
     void backups_and_repairs_read_the_digests_and_the_changed_states(int keys) throws IOException {
-        for (int run = 0; run < SSTABLES; run++) {
+        for (int sstable = 0; sstable < SSTABLES; sstable++) {
             Fixture.flushSstable(
-                    storage, IntStream.range(run * keys / SSTABLES, (run + 1) * keys / SSTABLES), 1_000, run + 1);
+                    storage,
+                    IntStream.range(sstable * keys / SSTABLES, (sstable + 1) * keys / SSTABLES),
+                    1_000,
+                    sstable + 1);
         }
         long fileBytes = Files.size(directory.resolve("node/partitions/0000.mv"));
         // Fills the cache of inner pages.
@@ -101,8 +104,9 @@ class DigestPagesTest {
     }
 
     @Test
-    void the_digests_of_a_leaf_come_only_from_the_runs_that_reach_into_it() {
-        IntStream.range(0, 3).forEach(run -> Fixture.flushSstable(storage, IntStream.of(run), 1_000, run + 1));
+    void the_digests_of_a_leaf_come_only_from_the_sstables_that_reach_into_it() {
+        IntStream.range(0, 3)
+                .forEach(sstable -> Fixture.flushSstable(storage, IntStream.of(sstable), 1_000, sstable + 1));
 
         for (Key key : Fixture.digests(storage, 0, 1 << 20).keySet()) {
             long before = storage.fileStatus().reads();
@@ -140,19 +144,19 @@ class DigestPagesTest {
         return file;
     }
 
-    private static MVMap<byte[], byte[]> firstBoot(PartitionFile file) {
+    private static MVMap<byte[], byte[]> firstSstable(PartitionFile file) {
         return file.store().pagedMap(BlockSstable.mapName(1));
     }
 
     private static List<byte[]> digestPages(PartitionFile file) {
-        return firstBoot(file).keySet().stream()
+        return firstSstable(file).keySet().stream()
                 .filter(key -> key.length > 1 && key[0] == BlockSstable.END_OF_BLOCKS[0] && key[1] == (byte) 0xFE)
                 .toList();
     }
 
     private static void alter(PartitionFile file, Consumer<MVMap<byte[], byte[]>> change) {
         file.commit(manifest -> {
-            change.accept(firstBoot(file));
+            change.accept(firstSstable(file));
             return manifest.withSstables(List.of(new BlockSstable(file.store(), 1, file.filters())));
         });
     }
@@ -182,7 +186,8 @@ class DigestPagesTest {
         PartitionFile file = fileOf(batch(1, i -> valueBytes));
 
         long pageBytes = digestPages(file).stream()
-                .mapToLong(key -> PendingPages.storedBytes(key, firstBoot(file).get(key)))
+                .mapToLong(
+                        key -> PendingPages.storedBytes(key, firstSstable(file).get(key)))
                 .sum();
         assertThat(pageBytes).isLessThanOrEqualTo((file.shape().neededBytes() - pageBytes) / 20);
         assertThat(pageBytes > 0).isEqualTo(valueBytes >= 700);
@@ -200,7 +205,7 @@ class DigestPagesTest {
 
     @ParameterizedTest
     @EnumSource(from = "V0_7")
-    void a_released_run_has_its_digests_and_traits(Release release) throws IOException {
+    void a_released_sstable_has_its_digests_and_traits(Release release) throws IOException {
         int partition = Key.of("queues", "mail").token().partition(Release.PARTITIONS);
         Path path =
                 release.unpack("closed", directory.resolve("released")).resolve("partitions/000" + partition + ".mv");
@@ -223,9 +228,9 @@ class DigestPagesTest {
         PartitionFile file = fileOf(batch(1, i -> 1_500));
         List<byte[]> pages = digestPages(file);
 
-        alter(file, run -> List.of(0, 3, 4, 6, pages.size() - 1).forEach(i -> run.remove(pages.get(i))));
+        alter(file, sstable -> List.of(0, 3, 4, 6, pages.size() - 1).forEach(i -> sstable.remove(pages.get(i))));
         assertDigestsMatchStates(file);
-        alter(file, run -> pages.forEach(run::remove));
+        alter(file, sstable -> pages.forEach(sstable::remove));
         assertDigestsMatchStates(file);
     }
 
@@ -235,7 +240,7 @@ class DigestPagesTest {
         PartitionFile other = fileOf(batch(2, i -> 1_500));
         byte[] page = digestPages(file).getLast();
 
-        alter(file, run -> run.put(page, firstBoot(other).get(page)));
+        alter(file, sstable -> sstable.put(page, firstSstable(other).get(page)));
 
         assertThatThrownBy(() -> digestsOf(file.snapshot().checkedStates(new byte[0])))
                 .hasMessageContaining("page of digests");

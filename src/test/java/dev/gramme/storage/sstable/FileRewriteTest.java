@@ -30,8 +30,8 @@ class FileRewriteTest {
             StorageContext context = Fixture.partitionFiles(storage).context();
             try (FileRewrite original = new FileRewrite(directory.resolve("original"), context);
                     FileRewrite rewrite = new FileRewrite(directory.resolve("copy"), context)) {
-                for (int run = 0; run < MergePolicy.TIER_SSTABLES; run++) {
-                    rewrite.file().flush(batchOf("received-" + run, 10));
+                for (int sstable = 0; sstable < MergePolicy.TIER_SSTABLES; sstable++) {
+                    rewrite.file().flush(batchOf("received-" + sstable, 10));
                 }
                 original.file().flush(batchOf("late", 2_200_000));
 

@@ -15,12 +15,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks over those {@linkplain Deadlines.Slices slices} of one run's purge times or stub times in which a key may be
- * due, so that a search reads what has become due, and not the whole index.
+ * Walks over those {@linkplain Deadlines.Slices slices} of one SSTable's purge times or stub times in which a key may
+ * be due, so that a search reads what has become due, and not the whole index.
  *
- * <p>A deadline that has passed stays in its run until a merge, even when a newer run has replaced it. So the walk
- * looks each due key up in the newer runs, and notes the earliest deadline of the slice that none of them replaces.
- * Later searches skip the slice until that time.
+ * <p>A deadline that has passed stays in its SSTable until a merge, even when a newer SSTable has replaced it. So the
+ * walk looks each due key up in the newer SSTables, and notes the earliest deadline of the slice that none of them
+ * replaces. Later searches skip the slice until that time.
  */
 public final class DueSlices implements EntryCursor {
     /** About a block. Beyond that, a lookup is cheaper than stepping through the entries. */

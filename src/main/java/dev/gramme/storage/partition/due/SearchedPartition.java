@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A partition's file and memtable, for one page of a search. A {@code record} is a key encoded by token. */
+/** A partition's file and memtable, for one page of a search. A {@code rowKey} is a key encoded by token. */
 public interface SearchedPartition {
     /**
      * An entry of the memtable.
@@ -19,7 +19,7 @@ public interface SearchedPartition {
     /** Walks over the file's entries from this key on. It may skip or replace those that are not due. */
     EntryCursor deadlines(byte[] from, int cause, long wallMillis);
 
-    Iterator<Recent> recentByToken(byte[] firstRecord);
+    Iterator<Recent> recentByToken(byte[] firstRowKey);
 
     Iterator<Recent> recentByName(byte[] firstName, boolean withSortKey);
 

@@ -129,7 +129,7 @@ public final class KnownFiles {
         FileShape shape = file.shape();
         if (!isSettled(revision(partition)) && shape.equals(shape(partition))) {
             // A flush is in progress, and has committed pieces that the manifest does not name yet. They would look
-            // like garbage and cause a needless copy, so keep the earlier figures.
+            // like garbage and cause a needless rewrite, so keep the earlier figures.
             return;
         }
         shapes.set(partition, shape);
@@ -138,7 +138,7 @@ public final class KnownFiles {
         mostBytes.accumulateAndGet(partition, bytes(partition), Math::max);
     }
 
-    /** The file was replaced by a copy, which was not opened yet. */
+    /** The file was replaced by a rewrite, which was not opened yet. */
     void compacted(int partition, long size, StateFile.FileVersion fileVersion) {
         committed(partition, fileVersion);
         setBytes(partition, size);
@@ -177,15 +177,15 @@ public final class KnownFiles {
     }
 
     /**
-     * Runs {@code hideRecords}, after which readers find fewer states. The partition is durably marked incomplete
-     * before that, and once more after it. The second mark voids comparisons with other owners that began in between,
+     * Runs {@code hideStates}, after which readers find fewer states. The partition is durably marked incomplete
+     * before that, and once more after it. Marking it again voids comparisons with other owners that began in between,
      * because their Merkle tree still had the lost states.
      *
-     * @throws StoreBrokenException if the mark can't be written
+     * @throws StoreBrokenException if the partition can't be marked incomplete
      */
-    void recordLoss(int partition, Runnable hideRecords) {
+    void recordLoss(int partition, Runnable hideStates) {
         markIncomplete(partition);
-        hideRecords.run();
+        hideStates.run();
         changedUnseen(partition);
         markIncomplete(partition);
     }
@@ -202,7 +202,7 @@ public final class KnownFiles {
     }
 
     /**
-     * A number that changes whenever the states in the partition's file do, and is odd meanwhile. Merges and copies
+     * A number that changes whenever the states in the partition's file do, and is odd meanwhile. Merges and rewrites
      * keep it. States that were written to the file leave the memtable only once this number is even again.
      */
     public int revision(int partition) {
@@ -246,7 +246,7 @@ public final class KnownFiles {
         exports.decrementAndGet(partition);
     }
 
-    /** Whether another node is copying the file, and would have to start over if it were closed or replaced. */
+    /** Whether another node is receiving the file, and would have to start over if it were closed or replaced. */
     boolean isExported(int partition) {
         return exports.get(partition) > 0;
     }

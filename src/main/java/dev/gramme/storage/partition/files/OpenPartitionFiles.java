@@ -26,7 +26,7 @@ final class OpenPartitionFiles {
     private final long maxBytes;
     /** The partition whose file was closed last to make room. */
     private final AtomicInteger lastClosed = new AtomicInteger();
-    /** By partition, the merges and copies in progress, for which its file must stay open. */
+    /** By partition, the merges and rewrites in progress, for which its file must stay open. */
     private final AtomicIntegerArray merging;
 
     /**
@@ -112,8 +112,8 @@ final class OpenPartitionFiles {
 
     /**
      * Closes the file if much was written to it, because MVStore remembers the offset of each written page. It stays
-     * open if another node is copying it, which would have to start over, or if another program has deleted it, because
-     * only the open descriptor can restore it.
+     * open if another node is receiving it, which would have to start over, or if another program has deleted it,
+     * because only the open descriptor can restore it.
      */
     void endMerge(int partition) {
         if (merging.decrementAndGet(partition) > 0) {

@@ -32,27 +32,28 @@ import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses and runs the compactions of partition files, on the merge thread. A merge combines sorted runs within a file.
+ * Chooses and runs the compactions of partition files, on the merge thread. A merge combines SSTables within a file.
  * A {@link PartitionRewrite} replaces the file, which gives space back to the file system, converts an old format,
- * or rebuilds the key index. Meanwhile readers go on using the file, and flushes add runs to it.
+ * or rebuilds the key index. Meanwhile readers go on using the file, and flushes add SSTables to it.
  *
  * <p>A long task may be interrupted by the merge of a {@link Tier}, in any file: see {@link #nextTier}.
  *
- * <p>A <em>rebuild</em> is a copy that derives the key index from the states again, which also converts an old format.
+ * <p>A <em>rebuild</em> is a rewrite that derives the key index from the states again, which also converts an old
+ * format.
  */
 public final class PartitionCompaction {
-    /** A merge of all runs would double a file. From this size on, it writes a new file instead. */
+    /** A merge of all SSTables would double a file. From this size on, it writes a new file instead. */
     private static final int COPIED_MERGE_BYTES = 1 << 20;
     /**
-     * A merge stays within the file if large values take more than 1/8 of it. They lie outside the runs, so only a new
-     * file would have to copy them.
+     * A merge stays within the file if large values take more than 1/8 of it. They lie outside the SSTables, so only a
+     * new file would have to copy them.
      */
     private static final int COPIED_VALUES_SHARE = 8;
 
-    /** Beyond 1/16 of the live data, the excess of a new copy is taken for garbage. */
+    /** Beyond 1/16 of the live data, the excess of a rewritten file is taken for garbage. */
     private static final int MAX_OVERHEAD_SHARE = 16;
 
-    /** @param isRewrite whether it replaces the file, instead of merging runs within it */
+    /** @param isRewrite whether it replaces the file, instead of merging SSTables within it */
     public record Task(int partition, boolean isRewrite) {
         public BackgroundWork work() {
             return isRewrite ? BackgroundWork.COPIES : BackgroundWork.MERGES;
@@ -68,7 +69,7 @@ public final class PartitionCompaction {
 
     private volatile @Nullable RunningRewrite runningRewrite;
 
-    /** Whether the last choice was a copy for space or a rebuild, so that a merge is next. */
+    /** Whether the last choice was a rewrite for space or a rebuild, so that a merge is next. */
     private boolean wasRewrite;
 
     PartitionCompaction(PartitionFiles files, StorageContext context, OpenPartitionFiles open, KnownFiles known)
@@ -79,39 +80,39 @@ public final class PartitionCompaction {
         this.known = known;
         try (DirectoryStream<Path> left =
                 Files.newDirectoryStream(context.directory().partitionsDirectory(), "*" + StoreRewrite.SUFFIX)) {
-            for (Path copy : left) {
-                Files.delete(copy);
+            for (Path leftover : left) {
+                Files.delete(leftover);
             }
         }
     }
 
-    /** Asks for a copy that derives the partition's key index from its states again. From any thread. */
+    /** Asks for a rewrite that derives the partition's key index from its states again. From any thread. */
     public void requestRebuild(int partition) {
         toRebuild.add(partition);
         files.changed();
     }
 
     /**
-     * Chooses the next task; null if none is due. Merges and copies take turns, unless merges have fallen behind.
+     * Chooses the next task; null if none is due. Merges and rewrites take turns, unless merges have fallen behind.
      *
-     * @param rewriteRoom how much a copy may write
+     * @param rewriteRoom how much a rewrite may write
      * @param mergeRoom how much a task may write that frees no space
      */
     public @Nullable Task next(SpaceLimit limit, long rewriteRoom, long mergeRoom, IntPredicate isEligible) {
         refreshShapes();
-        // The file with the most due runs, and among equals the cheapest merge.
+        // The file with the most due SSTables, and among equals the cheapest merge.
         Optional<Integer> toMerge = partitions(isEligible)
                 .filter(partition -> known.shape(partition).dueSstables() > 0
                         && known.shape(partition).dueBytes() <= mergeRoom)
                 .max(Comparator.comparing(
                         known::shape,
                         Comparator.comparingInt(FileShape::dueSstables).thenComparingLong(shape -> -shape.dueBytes())));
-        // The copy that frees the most space. A file that is being sent to another node must not be replaced.
+        // The rewrite that frees the most space. A file that is being sent to another node must not be replaced.
         Optional<Integer> toRewrite = partitions(isEligible)
                 .filter(partition -> known.bytes(partition) <= rewriteRoom && !known.isExported(partition))
                 .filter(partition -> isTooLarge(partition, limit)
                         || lacksRoomToMerge(known.shape(partition), mergeRoom)
-                        // A rebuild also merges runs within its copy, which may double the copy's size.
+                        // A rebuild also merges SSTables within the new file, which may double that file's size.
                         || (needsRebuild(partition)
                                 && known.bytes(partition) <= Math.min(rewriteRoom / 2, 2 * mergeRoom)))
                 .max(Comparator.comparingLong(this::freeableBytes));
@@ -119,7 +120,7 @@ public final class PartitionCompaction {
                 && (wasRewrite || known.shape(toMerge.get()).dueSstables() >= 2 * MergePolicy.TIER_SSTABLES);
         wasRewrite = toRewrite.isPresent() && !mergesFirst;
         return wasRewrite
-                ? new Task(toRewrite.orElseThrow(), /* isCopy= */ true)
+                ? new Task(toRewrite.orElseThrow(), /* isRewrite= */ true)
                 : toMerge.map(partition -> new Task(
                                 partition, mergesIntoRewrite(known.shape(partition)) && !known.isExported(partition)))
                         .orElse(null);
@@ -135,7 +136,7 @@ public final class PartitionCompaction {
     /** A merge that may interrupt a longer task, for {@link #mergeTier}. */
     public record TierMerge(int partition, Tier tier) {}
 
-    /** Chooses the full tier with the most runs among those of up to {@code maxBytes}; null if there is none. */
+    /** Chooses the full tier with the most SSTables among those of up to {@code maxBytes}; null if there is none. */
     public @Nullable TierMerge nextTier(long maxBytes, IntPredicate isEligible) {
         return partitions(isEligible)
                 .filter(partition -> known.shape(partition).dueSstables() > 0)
@@ -156,8 +157,8 @@ public final class PartitionCompaction {
     }
 
     /**
-     * How far merges are behind: the most overlapping runs that wait in one file, among the merges that fit into
-     * {@code room} bytes of disk space. The runs of a task in progress do not wait.
+     * How far merges are behind: the most overlapping SSTables that wait in one file, among the merges that fit into
+     * {@code room} bytes of disk space. The SSTables of a task in progress do not wait.
      */
     public int waitingSstables(long room, IntPredicate isEligible) {
         return partitions(isEligible)
@@ -192,7 +193,9 @@ public final class PartitionCompaction {
         }
     }
 
-    /** Whether the due merge should write a new file: it takes all runs, is large, and few large values must move. */
+    /**
+     * Whether the due merge should write a new file: it takes all SSTables, is large, and few large values must move.
+     */
     private static boolean mergesIntoRewrite(FileShape shape) {
         return !shape.isOld()
                 && shape.dueSstables() == shape.sstables()
@@ -200,7 +203,9 @@ public final class PartitionCompaction {
                 && shape.valueBytes() <= shape.neededBytes() / COPIED_VALUES_SHARE;
     }
 
-    /** Whether runs pile up because their merge does not fit. A copy merges them too, in the room kept for it. */
+    /**
+     * Whether SSTables pile up because their merge does not fit. A rewrite merges them too, in the room kept for it.
+     */
     private static boolean lacksRoomToMerge(FileShape shape, long mergeRoom) {
         return shape.dueSstables() >= 2 * MergePolicy.TIER_SSTABLES && shape.dueBytes() > mergeRoom;
     }
@@ -210,8 +215,8 @@ public final class PartitionCompaction {
     }
 
     /**
-     * Whether a copy would free enough space. The limit is tighter after many deletes, and a file that has not changed
-     * since its last copy never qualifies.
+     * Whether a rewrite would free enough space. The limit is tighter after many deletes, and a file that has not
+     * changed since its last rewrite never qualifies.
      */
     private boolean isTooLarge(int partition, SpaceLimit limit) {
         long bytes = known.fileBytes(partition);
@@ -227,7 +232,7 @@ public final class PartitionCompaction {
         return Math.max(0, known.fileBytes(partition) - known.bytes(partition));
     }
 
-    /** Estimates how much copies of all files would free. From any thread. */
+    /** Estimates how much rewrites of all files would free. From any thread. */
     public long freeableBytes() {
         return IntStream.range(0, open.partitions())
                 .mapToLong(this::freeableBytes)
@@ -262,7 +267,7 @@ public final class PartitionCompaction {
     /**
      * Runs a task. If that finds the file damaged, it has the file replaced, as a reader would.
      *
-     * @throws IOException or a RuntimeException if the task fails. Then the file keeps its runs
+     * @throws IOException or a RuntimeException if the task fails. Then the file keeps its SSTables
      * @throws java.util.concurrent.CancellationException if {@code pace} has ended it
      */
     public void run(Task task, StoreRewrite.Pace pace) throws IOException {
@@ -278,7 +283,7 @@ public final class PartitionCompaction {
     public void mergeTier(int partition, StoreRewrite.Pace pace) throws IOException {
         Progress progress = new Progress(pace);
         execute(
-                new Task(partition, /* isCopy= */ false),
+                new Task(partition, /* isRewrite= */ false),
                 file -> merge(partition, file, () -> file.mergeTier(progress)));
     }
 
@@ -330,7 +335,7 @@ public final class PartitionCompaction {
         }
     }
 
-    /** Whether the failure comes from the copy, and so says nothing about the original. */
+    /** Whether the failure comes from the rewrite, and so says nothing about the original. */
     private boolean isOfRewrite(Task task, RuntimeException failure) {
         boolean isOfOriginal =
                 failure instanceof BrokenFileException broken && broken.isOf(context.partitionFile(task.partition));
@@ -345,8 +350,8 @@ public final class PartitionCompaction {
             isDone = true;
         } finally {
             if (!isDone) {
-                // The merge has failed or given up, and may have left an unfinished run. Close the file: the first
-                // commit after it is reopened removes such runs.
+                // The merge has failed or given up, and may have left an unfinished SSTable. Close the file: the first
+                // commit after it is reopened removes such SSTables.
                 open.close(partition, file);
             }
         }

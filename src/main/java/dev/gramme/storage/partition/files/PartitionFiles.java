@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * the last checkpoint recorded, and has it replaced if it proves damaged.
  *
  * <p>The other work on the files is divided among its parts: {@link PartitionWriter} commits changes,
- * {@link PartitionCompaction} merges and copies, {@link PartitionQuarantine} deals with damage, and {@link KnownFiles}
- * answers questions that need no open file.
+ * {@link PartitionCompaction} merges and rewrites, {@link PartitionQuarantine} deals with damage, and
+ * {@link KnownFiles} answers questions that need no open file.
  *
  * <p>A file is <em>damaged</em> if its bytes are still wrong after it was reopened. After any other failure, such as an
  * I/O error or a lack of file descriptors, it is only <em>unavailable</em>, and is kept.
@@ -299,7 +299,7 @@ public final class PartitionFiles {
         }
     }
 
-    /** Continues with the version that the file has in place of {@code validVersion}: a copy's, or an older one. */
+    /** Continues with the version that the file has in place of {@code validVersion}: a rewrite's, or an older one. */
     private void useOtherVersion(int partition, PartitionFile file, StateFile.FileVersion validVersion) {
         Path path = context.partitionFile(partition);
         StateFile.FileVersion found = file.fileVersion();

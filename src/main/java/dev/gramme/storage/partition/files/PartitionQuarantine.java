@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves damaged or outdated partition files to the quarantine, where an operator can inspect them. A damaged file is
- * replaced by a copy of its intact states. Before readers can notice the loss, the partition is marked incomplete, so
- * that it is rebuilt from the other owners.
+ * replaced by a new file with its intact states. Before readers can notice the loss, the partition is marked
+ * incomplete, so that it is rebuilt from the other owners.
  *
  * <p>A small file is replaced by the thread that finds the damage. A large one is salvaged in the background, without
  * the partition's lock, and is unavailable meanwhile.
@@ -173,15 +173,15 @@ public final class PartitionQuarantine {
                     isWanted -> salvageLarge(partition, what, validVersion, skipsUnreadable, isWanted));
             return;
         }
-        Path copy = StoreRewrite.of(path.resolveSibling(path.getFileName() + ".whole"));
+        Path newPath = StoreRewrite.of(path.resolveSibling(path.getFileName() + ".whole"));
         StateFile.FileVersion whole = validVersion == null
                 ? null
                 : new StateSalvage(context, () -> true)
-                        .newFile(partition, path, known.bytes(partition), validVersion, copy, skipsUnreadable);
-        install(partition, what, copy, whole);
+                        .newFile(partition, path, known.bytes(partition), validVersion, newPath, skipsUnreadable);
+        install(partition, what, newPath, whole);
     }
 
-    /** Without room for the copy, a salvage fails at once, and its caller must learn that. */
+    /** Without room for the new file, a salvage fails at once, and its caller must learn that. */
     private boolean takesLong(int partition) {
         return Math.max(known.bytes(partition), known.fileBytes(partition)) > SMALL_BYTES
                 && StateSalvage.hasRoom(context, context.partitionFile(partition), known.bytes(partition));
@@ -195,46 +195,46 @@ public final class PartitionQuarantine {
             BooleanSupplier isWanted) {
         Path path = context.partitionFile(partition);
         // Another name than that of a small salvage, which may begin while a cancelled one is still cleaning up.
-        Path copy = StoreRewrite.of(path.resolveSibling(path.getFileName() + ".salvaged"));
-        salvageRoom.reserve(copy, known.bytes(partition));
+        Path newPath = StoreRewrite.of(path.resolveSibling(path.getFileName() + ".salvaged"));
+        salvageRoom.reserve(newPath, known.bytes(partition));
         try {
             StateFile.FileVersion whole = new StateSalvage(context, isWanted)
-                    .newFile(partition, path, known.bytes(partition), validVersion, copy, skipsUnreadable);
+                    .newFile(partition, path, known.bytes(partition), validVersion, newPath, skipsUnreadable);
             salvageRoom.release();
             synchronized (open.lock(partition)) {
                 if (isWanted.getAsBoolean()) {
-                    known.recordLoss(partition, () -> install(partition, what, copy, whole));
+                    known.recordLoss(partition, () -> install(partition, what, newPath, whole));
                 }
             }
         } finally {
             salvageRoom.release();
-            StateSalvage.delete(context, copy);
+            StateSalvage.delete(context, newPath);
         }
     }
 
     /**
      * Moves the damaged file to the quarantine. The caller holds the partition's lock.
      *
-     * @param whole the version of the copy with the intact states; null to leave the partition without a file
+     * @param whole the version of the new file with the intact states; null to leave the partition without a file
      */
-    private void install(int partition, String what, Path copy, StateFile.@Nullable FileVersion whole) {
+    private void install(int partition, String what, Path newPath, StateFile.@Nullable FileVersion whole) {
         Path path = context.partitionFile(partition);
         try {
             Quarantine quarantine = context.directory().quarantine();
-            // With a copy, a hard link is preferred to a move, so that the partition has a file at every moment.
+            // With a new file, a hard link is preferred to a move, so that the partition has a file at every moment.
             Path kept = whole == null ? quarantine.move(path) : quarantine.link(path);
             context.unavailableFiles().forget(path);
             onDamage.accept(what + " (the file is kept as " + kept + ")");
             if (whole != null) {
-                long size = Files.size(copy);
-                context.disk().replace(copy, path);
+                long size = Files.size(newPath);
+                context.disk().replace(newPath, path);
                 known.nameAdded();
                 known.compacted(partition, size, whole);
                 return;
             }
         } catch (IOException failure) {
             if (whole != null) {
-                StateSalvage.delete(context, copy);
+                StateSalvage.delete(context, newPath);
             }
             // The file could not be moved or replaced. It must stay known, because an unknown file may be deleted as
             // the remains of a crash.

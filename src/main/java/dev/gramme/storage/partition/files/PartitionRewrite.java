@@ -14,17 +14,18 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a partition's file by a copy, while readers use the file and flushes add runs to it. The copy catches up
- * with those flushes in rounds. Only the last round holds the partition's lock, and {@link RunningRewrite} keeps it small.
+ * Rewrites a partition's file, while readers use the file and flushes add SSTables to it. The rewrite catches up
+ * with those flushes in rounds. Only the last round holds the partition's lock, and {@link RunningRewrite} keeps it
+ * small.
  *
- * <p>The copy is fsynced before it takes the old file's name. So a crash leaves one file or the other, and both hold
- * what the last checkpoint wrote. The log has everything since.
+ * <p>The new file is fsynced before it takes the old file's name. So a crash leaves one file or the other, and both
+ * hold what the last checkpoint wrote. The log has everything since.
  */
 final class PartitionRewrite {
     /**
-     * @param compactVersion copying this version again would free nothing, whatever the estimate says; null if the copy
-     *     had to catch up
-     * @param overheadBytes by how much the copy exceeded the estimate of its size. No further copy frees that
+     * @param compactVersion rewriting this version again would free nothing, whatever the estimate says; null if the
+     *     rewrite had to catch up
+     * @param overheadBytes by how much the rewrite exceeded the estimate of its size. No further rewrite frees that
      */
     record Result(StateFile.@Nullable FileVersion compactVersion, long overheadBytes) {
         static final Result NONE = new Result(null, 0);
@@ -54,7 +55,7 @@ final class PartitionRewrite {
         this.partition = partition;
         this.file = file;
         this.path = StoreRewrite.of(context.partitionFile(partition));
-        // During a flush, the file's version may include changes that its snapshot still lacks. The copy would then
+        // During a flush, the file's version may include changes that its snapshot still lacks. The rewrite would then
         // have to catch up with them, but would pass for compact because the version has not changed. The lock keeps
         // flushes out.
         synchronized (open.lock(partition)) {

@@ -18,7 +18,7 @@ import java.util.function.IntFunction;
  * Changes the partition files, and deletes them. Each change is committed and fsynced as a whole, or the file is closed
  * without it.
  *
- * <p>The checkpoint's mark names the version of each file that a start after a crash opens, and the commit log has what
+ * <p>The checkpoint file names the version of each file that a start after a crash opens, and the commit log has what
  * came later.
  */
 public final class PartitionWriter {
@@ -47,7 +47,7 @@ public final class PartitionWriter {
     }
 
     /**
-     * Writes the changes as a new sorted run to the partition's file, and fsyncs it.
+     * Writes the changes as a new SSTable to the partition's file, and fsyncs it.
      *
      * @param changes receives the file's {@linkplain KnownFiles#revision revision}
      * @throws RuntimeException from MVStore, if that fails. Then none of the changes counts as stored, and the next
@@ -101,15 +101,15 @@ public final class PartitionWriter {
 
     /**
      * Replaces the partition's file by one received from another node, whose states the log does not have. The caller
-     * holds the partition's lock, so readers see these states only when the checkpoint's mark names the new file.
+     * holds the partition's lock, so readers see these states only when the checkpoint file names the new file.
      */
     public void install(int partition, Path file, StateFile.FileVersion fileVersion) throws IOException {
         replace(partition, file, fileVersion);
         try {
             writeMarker();
         } catch (RuntimeException failure) {
-            // The received file is in place, but the mark does not name it. Readers will see states that a crash could
-            // take away, so the node must acknowledge nothing more.
+            // The received file is in place, but the checkpoint file does not name it. Readers will see states that a
+            // crash could take away, so the node must acknowledge nothing more.
             onFailedWrite.accept(context.partitionFile(partition) + " could not be made durable: " + failure);
             throw failure;
         } finally {
@@ -133,12 +133,12 @@ public final class PartitionWriter {
         }
     }
 
-    /** Gives a finished copy the name of the partition's file. The caller holds the partition's lock. */
-    void replace(int partition, Path copy, StateFile.FileVersion copied) throws IOException {
-        long size = Files.size(copy);
+    /** Gives a finished rewrite the name of the partition's file. The caller holds the partition's lock. */
+    void replace(int partition, Path newPath, StateFile.FileVersion copied) throws IOException {
+        long size = Files.size(newPath);
         // The rename may take long, and readers of a closed file would wait for the lock. So the old file is closed
         // last.
-        context.disk().replace(copy, context.partitionFile(partition));
+        context.disk().replace(newPath, context.partitionFile(partition));
         known.nameAdded();
         known.compacted(partition, size, copied);
         open.close(partition);

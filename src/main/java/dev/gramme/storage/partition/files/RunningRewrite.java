@@ -6,12 +6,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The progress of the copy of a partition's file, for the disk's budget and the pace of writers. After its first pass,
- * a copy catches up in <em>rounds</em> with what was flushed during the previous one. The merge thread changes this
- * object, and any thread may read it.
+ * The progress of the rewrite of a partition's file, for the disk's budget and the pace of writers. After its first
+ * pass, a rewrite catches up in <em>rounds</em> with what was flushed during the previous one. The merge thread changes
+ * this object, and any thread may read it.
  */
 public final class RunningRewrite {
-    /** Flushes wait while a copy catches up with this much, and ends. */
+    /** Flushes wait while a rewrite catches up with this much, and ends. */
     public static final int LAST_ROUND_BYTES = 4 << 20;
 
     /** Each round that does not halve the rest holds writers back for this much more of the time. */
@@ -49,17 +49,17 @@ public final class RunningRewrite {
         return bytes <= LAST_ROUND_BYTES || (slowRounds.get() >= MAX_SLOW_ROUNDS && bytes <= maxFlushBytes);
     }
 
-    /** Whether the first pass has ended. Any pause of the copy now adds to its work. */
+    /** Whether the first pass has ended. Any pause of the rewrite now adds to its work. */
     public boolean isCatchingUp() {
         return roundBytes != Long.MAX_VALUE;
     }
 
-    /** The share of the time for which writers should wait, so that the copy can catch up. It may exceed 1. */
+    /** The share of the time for which writers should wait, so that the rewrite can catch up. It may exceed 1. */
     public double throttle() {
         return Math.max(0, slowRounds.get() - 1) * THROTTLE_PER_SLOW_ROUND;
     }
 
-    /** The live data at the start, and the flushes since, with which the copy must catch up. */
+    /** The live data at the start, and the flushes since, with which the rewrite must catch up. */
     public long expectedBytes() {
         return liveBytes + Math.max(0, original.writtenBytes() - writtenToOriginal);
     }

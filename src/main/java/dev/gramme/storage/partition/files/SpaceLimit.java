@@ -3,11 +3,11 @@ package dev.gramme.storage.partition.files;
 import dev.gramme.storage.file.StoreRewrite;
 
 /**
- * The threshold from which a partition's file is replaced by a copy of its live data, to free the space of overwritten
+ * The threshold from which a partition's file is rewritten with only its live data, to free the space of overwritten
  * and deleted data. Both conditions must hold.
  *
  * @param times the file must be more than this many times as large as its live data
- * @param minFreedBytes the least that the copy must free
+ * @param minFreedBytes the least that the rewrite must free
  */
 public record SpaceLimit(double times, long minFreedBytes) {
     /** For a file after deletes, whose space later writes are unlikely to reuse. */

@@ -40,9 +40,9 @@ final class StateSalvage {
     }
 
     /**
-     * Makes a new file at {@code copy} from the damaged one.
+     * Makes a new file at {@code newPath} from the damaged one.
      *
-     * @param bytes that the copy will take, estimated
+     * @param bytes that the new file will take, estimated
      * @param validVersion the last valid version of the damaged file
      * @param skipsUnreadable whether to give up the parts that the disk can't read, too
      * @return the new file's version; null if nothing could be salvaged
@@ -54,7 +54,7 @@ final class StateSalvage {
             Path damaged,
             long bytes,
             StateFile.FileVersion validVersion,
-            Path copy,
+            Path newPath,
             boolean skipsUnreadable) {
         try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, validVersion, context.disk())) {
             PartitionFile file = PartitionFile.openReadOnly(damaged, source, context.partitions());
@@ -64,7 +64,7 @@ final class StateSalvage {
             }
             requireRoom(damaged, bytes);
             try (Snapshot states = file.snapshot();
-                    FileRewrite intact = new FileRewrite(copy, context)) {
+                    FileRewrite intact = new FileRewrite(newPath, context)) {
                 copy(damaged, new IntactStates(states, partition, context.partitions()), intact, bytes);
                 if (!skipsUnreadable) {
                     source.requireNoFailedRead();
@@ -80,7 +80,7 @@ final class StateSalvage {
                     damaged,
                     failure.toString());
 
-            delete(context, copy);
+            delete(context, newPath);
             if (Disk.isFull(failure)) {
                 throw new StoreBrokenException(
                         "the file " + damaged
@@ -96,16 +96,16 @@ final class StateSalvage {
         }
     }
 
-    /** Frees the room of a copy that is not used. */
-    static void delete(StorageContext context, Path copy) {
+    /** Frees the room of a new file that is not used. */
+    static void delete(StorageContext context, Path newPath) {
         try {
-            context.disk().delete(copy);
+            context.disk().delete(newPath);
         } catch (IOException left) {
             // The next start deletes it.
         }
     }
 
-    /** The copy may use half of the space that is normally left free, as a compaction on a full disk may. */
+    /** The new file may use half of the space that is normally left free, as a compaction on a full disk may. */
     static boolean hasRoom(StorageContext context, Path damaged, long bytes) {
         try {
             return context.disk().usableBytes(damaged) - context.settings().minFreeBytes() / 2 >= bytes;

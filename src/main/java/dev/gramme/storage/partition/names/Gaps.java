@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A gap must never hide a value. A write therefore splits the gap around its name, including a gap that a page is
  * finding at that moment ({@link Visit}). All gaps are forgotten when the file changes in another way, by damage or a
- * bulk copy. Flushes and merges uncover no value, so gaps outlive them.
+ * file transfer. Flushes and merges uncover no value, so gaps outlive them.
  */
 public final class Gaps {
     /** A visit that overlaps with more writes than this adds no gaps. */

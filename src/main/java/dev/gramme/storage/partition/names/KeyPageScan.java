@@ -19,8 +19,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of a listing, in the order of names. It merges the memtable with the runs of the file, each of which
- * keeps keys and records apart. If several have the same name, the newest one wins.
+ * Reads one page of a listing, in the order of names. It merges the memtable with the SSTables of the file, each of
+ * which keeps keys and records apart. If several have the same name, the newest one wins.
  */
 public final class KeyPageScan {
     /** A page ends when it has looked at this much. */
@@ -70,7 +70,7 @@ public final class KeyPageScan {
         }
     }
 
-    /** Leaves out the runs that are known to have no name in the range. */
+    /** Leaves out the SSTables that are known to have no name in the range. */
     private void addSstables(Snapshot file, Section section) {
         KeyRange range = request.range;
         byte[] lowest = IndexKeys.of(range.bucket(), FullName.of(range.prefix()));
@@ -106,7 +106,7 @@ public final class KeyPageScan {
         }
     }
 
-    /** How many entries of the memtable and the runs the page has read. */
+    /** How many entries of the memtable and the SSTables the page has read. */
     public int entriesRead() {
         return sources.stream().mapToInt(NameSource::entriesRead).sum();
     }

@@ -5,7 +5,7 @@ import dev.gramme.model.version.Visibility;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The sorted names of a memtable or a run, as one page walks over them. Calls never go back in its direction. */
+/** The sorted names of a memtable or an SSTable, as one page walks over them. Calls never go back in its direction. */
 public interface NameSource {
     /**
      * The entry of a name.

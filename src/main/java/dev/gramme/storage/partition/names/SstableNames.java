@@ -12,7 +12,10 @@ import dev.gramme.storage.sstable.SstableEntry;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The keys or the records of one run. It jumps to the end of each stretch of tombstones that the run has recorded. */
+/**
+ * The keys or the records of one SSTable. It jumps to the end of each stretch of tombstones that the SSTable has
+ * recorded.
+ */
 final class SstableNames implements NameSource {
     /** Up to this distance, reading on is cheaper than finding a block and decompressing it. */
     private static final int MAX_STEPS = 32;
@@ -59,14 +62,14 @@ final class SstableNames implements NameSource {
     public byte @Nullable [] next(byte[] position) {
         if (stretchEnd != null && !direction.hasPassed(stretchEnd, position)) {
             // The walk is within a stretch, so offer only its last name. If another source has a name before that,
-            // get() still finds this run's tombstone for it.
+            // get() still finds this SSTable's tombstone for it.
             return stretchEnd;
         }
         boolean isAtStart =
                 entries == null && direction == Direction.FORWARDS && Arrays.equals(position, prefix.lowestName);
         SstableEntry entry = seek(position);
         if (isAtStart && sstable.has(section) && (entry == null || !IndexKeys.startsWith(entry.key(), prefix.key))) {
-            // The walk began at the prefix's lowest name, and found none with it. Later pages can skip this run.
+            // The walk began at the prefix's lowest name, and found none with it. Later pages can skip this SSTable.
             sstable.noteEmpty(prefix.key);
         }
         if (entry == null) {

@@ -59,8 +59,8 @@ public record MapPartition(Map<Key, VersionSet> states) implements SearchedParti
     }
 
     @Override
-    public Iterator<Recent> recentByToken(byte[] firstRecord) {
-        return recent(firstRecord, StateKeys::of, key -> true);
+    public Iterator<Recent> recentByToken(byte[] firstRowKey) {
+        return recent(firstRowKey, StateKeys::of, key -> true);
     }
 
     @Override

@@ -11,7 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
-/** Writes runs to a file directly, without the memtable or the log. */
+/** Writes SSTables to a file directly, without the memtable or the log. */
 public final class ForgedSstables {
     private ForgedSstables() {}
 

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Commits reuse the room of old pages while a read goes from page to page. */
 class ReadingWhileCommitsTest {
     private static final int PARTITION = 1;
-    /** More records than one page has. */
-    private static final int RECORDS = 300;
+    /** More rows than one page has. */
+    private static final int ROWS = 300;
 
     @TempDir
     private Path directory;
@@ -55,7 +55,7 @@ class ReadingWhileCommitsTest {
 
     @BeforeEach
     void fill() throws IOException {
-        for (int number = PARTITION; keys.size() < RECORDS; number += Fixture.PARTITIONS) {
+        for (int number = PARTITION; keys.size() < ROWS; number += Fixture.PARTITIONS) {
             keys.add(key(number));
         }
         open = DataDirectory.open(settings(directory), disk);
@@ -108,7 +108,7 @@ class ReadingWhileCommitsTest {
     }
 
     private VersionSet read(Snapshot file) {
-        return Objects.requireNonNull(file.read(StateKeys.of(keys.get(RECORDS / 2))));
+        return Objects.requireNonNull(file.read(StateKeys.of(keys.get(ROWS / 2))));
     }
 
     @Test

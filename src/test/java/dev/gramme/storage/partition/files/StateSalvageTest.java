@@ -106,7 +106,7 @@ class StateSalvageTest {
         persistNow(storage, set(number(KEYS), state(99, "new")), set(2, state(100, "other")));
         assertThat(storage.checkpoint()).isFalse();
         assertThat(Fixture.partitionFiles(storage).known().has(2)).isTrue();
-        assertThat(Fixture.reservedForCopies(storage)).isGreaterThan((KEYS - 1L) << 20);
+        assertThat(Fixture.reservedForRewrites(storage)).isGreaterThan((KEYS - 1L) << 20);
 
         finishSalvage();
 
@@ -115,7 +115,7 @@ class StateSalvageTest {
         assertThat(read(storage, number(KEYS))).isEqualTo(state(99, "new"));
         assertThat(Fixture.incomplete(storage)).containsExactly(1);
         assertThat(storage.status().damage()).hasSize(1);
-        assertThat(Fixture.reservedForCopies(storage)).isZero();
+        assertThat(Fixture.reservedForRewrites(storage)).isZero();
         assertThat(storage.status().unavailableFiles()).isEmpty();
     }
 
@@ -133,7 +133,7 @@ class StateSalvageTest {
     }
 
     @Test
-    void a_shutdown_cancels_it_and_the_next_run_starts_over() {
+    void a_shutdown_cancels_it_and_the_next_boot_starts_over() {
         Thread closing = Thread.ofPlatform().start(storage::close);
         until(() -> Stream.of(closing.getStackTrace())
                 .anyMatch(frame -> frame.getClassName().equals(SalvageQueue.class.getName())));

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class TornReusedRoomTest {
     private static final int PARTITION = 1;
-    private static final int RECORDS = 300;
+    private static final int ROWS = 300;
     private static final int BLOCK = 4_096;
     private static final int CHANGED_EVERY = 10;
 
@@ -77,7 +77,7 @@ class TornReusedRoomTest {
 
     private void commit(PartitionFiles files, long number, int every) {
         Map<Key, MemtableEntry> states = new LinkedHashMap<>();
-        for (int i = 0; i < RECORDS; i += every) {
+        for (int i = 0; i < ROWS; i += every) {
             states.put(keys.get(i), MemtableEntry.of(stateOf(number)));
         }
         ForgedSstables.add(files, PARTITION, states);
@@ -86,7 +86,7 @@ class TornReusedRoomTest {
 
     @Test
     void a_power_failure_takes_nothing_of_the_version_that_the_last_checkpoint_named() throws IOException {
-        for (int number = PARTITION; keys.size() < RECORDS; number += Fixture.PARTITIONS) {
+        for (int number = PARTITION; keys.size() < ROWS; number += Fixture.PARTITIONS) {
             keys.add(key(number));
         }
         Path file = directory.resolve("partitions/0001.mv");
@@ -101,7 +101,7 @@ class TornReusedRoomTest {
             }
             fileVersions = files.known().fileVersions();
             checkpointed.written(fileVersions);
-            // This merges all runs of the marked version, so that their pages are obsolete.
+            // This merges all SSTables of the checkpointed version, so that their pages are obsolete.
             commit(files, 8, 1);
             fsynced = Files.readAllBytes(file);
             disk.storesFail = true;
@@ -122,7 +122,7 @@ class TornReusedRoomTest {
                 Files.write(file, torn);
                 int lost = lost();
                 if (lost > 0) {
-                    losses.add("without block " + from / BLOCK + ", " + lost + " of " + RECORDS + " records are lost");
+                    losses.add("without block " + from / BLOCK + ", " + lost + " of " + ROWS + " rows are lost");
                 }
             }
         }
@@ -130,12 +130,12 @@ class TornReusedRoomTest {
         assertEquals(List.of(), losses);
     }
 
-    /** Counts the lost ones of the records that did not change since. The log has the others. */
+    /** Counts the lost ones of the rows that did not change since. The log has the others. */
     private int lost() throws IOException {
         int lost = 0;
         try (DataDirectory data = DataDirectory.open(settings(directory), disk)) {
             PartitionFiles files = open(data);
-            for (int i = 0; i < RECORDS; i++) {
+            for (int i = 0; i < ROWS; i++) {
                 byte[] rowKey = StateKeys.of(keys.get(i));
                 VersionSet found = null;
                 try {

@@ -56,7 +56,7 @@ class QueueHeadTest {
 
     @ParameterizedTest
     @EnumSource
-    void the_first_page_jumps_over_the_tombstones_of_runs_but_not_over_values_between_them(Shape shape) {
+    void the_first_page_jumps_over_the_tombstones_of_sstables_but_not_over_values_between_them(Shape shape) {
         try (StoredQueue queue = new StoredQueue(directory, shape)) {
             queue.write(1_000, 1_001, VALUE);
             queue.write(2_000, 2_001, VALUE);

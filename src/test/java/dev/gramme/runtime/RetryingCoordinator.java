@@ -19,20 +19,20 @@ import java.util.function.Supplier;
  * Repeats the writes that a node refuses for a moment after a long pause. A node in the test's JVM shares the garbage
  * collections of all tests, which can take over a second on a busy machine.
  */
-record PatientCoordinator(RequestCoordinator real) implements RequestCoordinator {
+record RetryingCoordinator(RequestCoordinator real) implements RequestCoordinator {
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
-        return patiently(() -> real.put(command));
+        return retrying(() -> real.put(command));
     }
 
     @Override
     public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
-        return patiently(() -> real.putTogether(commands));
+        return retrying(() -> real.putTogether(commands));
     }
 
     @Override
     public Uni<PutOutcome> renew(Renewal renewal) {
-        return patiently(() -> real.renew(renewal));
+        return retrying(() -> real.renew(renewal));
     }
 
     @Override
@@ -55,15 +55,15 @@ record PatientCoordinator(RequestCoordinator real) implements RequestCoordinator
         return real.now();
     }
 
-    private static <T> Uni<T> patiently(Supplier<Uni<T>> write) {
+    private static <T> Uni<T> retrying(Supplier<Uni<T>> write) {
         return write.get()
                 .chain(outcome ->
-                        wasPaused(outcome) ? patiently(write) : Uni.createFrom().item(outcome));
+                        wasPaused(outcome) ? retrying(write) : Uni.createFrom().item(outcome));
     }
 
     private static boolean wasPaused(Object outcome) {
         return outcome instanceof List<?> all
-                ? all.stream().anyMatch(PatientCoordinator::wasPaused)
+                ? all.stream().anyMatch(RetryingCoordinator::wasPaused)
                 : outcome instanceof PutOutcome.Failed failed && failed.detail().contains("was paused");
     }
 }
