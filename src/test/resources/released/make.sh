@@ -358,7 +358,7 @@ for n in 1 2 3 4; do ready $n; done
 for n in 1 2; do await answers $n '/v1/kv/orders?index=city&equals=Rome' 200; done
 for n in 1 2; do await answers $n /v1/kv/accounts/none 404; done
 gramme delete bulk --all --yes --url "$(url 2)"
-# These keys are deleted before their bucket becomes strong, so their next writes record a plain past.
+# These keys are deleted before their bucket becomes strong, so their next writes keep a pre-consensus history.
 for key in converted/{early,late}-{1..4}; do put 1 "$key?w=3" plain >/dev/null; delete 1 "$key?w=3"; done
 bucket 1 converted '{"consistency":"strong"}'
 write early 1 2

@@ -5,12 +5,12 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 /**
  * The result of {@code gramme import}.
  *
- * @param records the number of records that are in the bucket now
+ * @param records the number of entries that are in the bucket now
  * @param upToDate the number of these that were there before
- * @param skipped the number of records that were not valid
- * @param kept the number of keys that keep other values, so that the record was not written
- * @param expired the number of records that have expired since they were exported
- * @param repeated the number of records with the key and sort key of an earlier one, not counted in {@code records}
+ * @param skipped the number of entries that were not valid
+ * @param kept the number of keys that keep other values, so that the entry was not written
+ * @param expired the number of entries that have expired since they were exported
+ * @param repeated the number of entries with the key and sort key of an earlier one, not counted in {@code records}
  */
 @RegisterForReflection
 public record ImportResult(

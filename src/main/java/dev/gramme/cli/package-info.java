@@ -11,8 +11,8 @@
  * <ul>
  *   <li>{@link RestClient} asks the given nodes in turn, because any node can serve any request (section
  *       2.3, symmetry).
- *   <li>{@link dev.gramme.cli.bulk.Import} writes each record until it is acknowledged, and replaces the value that the
- *       key had. The idempotency key identifies the record and the run of the import. So a retry or a resumed import
+ *   <li>{@link dev.gramme.cli.bulk.Import} writes each entry until it is acknowledged, and replaces the value that the
+ *       key had. The idempotency key identifies the entry and the run of the import. So a retry or a resumed import
  *       changes nothing, and a new run writes again. {@link dev.gramme.tools.input} reads the input.
  *   <li>{@link dev.gramme.cli.bench.LoadGenerator} measures latency. With a fixed request rate it measures from the
  *       time when a request was due, not from when it was sent. Otherwise a stalled server would be judged only by the

@@ -40,7 +40,7 @@ public final class TokenBucket {
     }
 
     /**
-     * Takes tokens, even if there are too few. The bucket then goes into debt, which delays later callers.
+     * Takes tokens, even if there are too few. The bucket then has a deficit, which delays later callers.
      *
      * @return how long it takes until the bucket has got them; 0 if it had them
      */

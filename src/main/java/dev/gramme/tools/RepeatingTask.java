@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs a task periodically on a daemon thread until it is closed. Backups and restores use it to renew their leases:
- * the lock in S3, the nodes' snapshots, and the mark that a backup is being read.
+ * the lock in S3, the nodes' snapshots, and the marker that a backup is being read.
  */
 public final class RepeatingTask implements AutoCloseable {
     /** An {@link IOException} from the task is printed as a warning, and the task runs again as scheduled. */

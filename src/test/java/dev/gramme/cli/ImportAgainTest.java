@@ -64,7 +64,7 @@ class ImportAgainTest {
     }
 
     @Test
-    void a_second_import_of_unchanged_records_writes_nothing() throws IOException {
+    void a_second_import_of_unchanged_entries_writes_nothing() throws IOException {
         Path file = file("anna,milk\nben,bread\n");
         runImport(file);
 
@@ -123,7 +123,7 @@ class ImportAgainTest {
     }
 
     @Test
-    void an_import_into_another_cluster_begins_with_the_first_record() throws IOException {
+    void an_import_into_another_cluster_begins_with_the_first_entry() throws IOException {
         Path file = file("anna,milk\nben,bread\ncleo,salt\n");
         node.answering(a -> a.uri().endsWith("cleo") ? Reply.problem(507, "full", "failed") : store.apply(a));
         runImport(file, "--give-up", "0", "--concurrency", "1");
@@ -206,7 +206,7 @@ class ImportAgainTest {
     }
 
     @Test
-    void a_continued_import_tells_how_many_records_it_left_out_before() throws IOException {
+    void a_continued_import_tells_how_many_entries_it_left_out_before() throws IOException {
         Run rest = runImport(interrupted());
 
         assertThat(rest.err()).contains("1 record was left out before the interruption");

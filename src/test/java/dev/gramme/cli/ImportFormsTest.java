@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Imports the same table in the forms in which people, Windows and spreadsheets save it. Each form gives the same
- * records, or else writes nothing and names the flag to use. The results are listed in {@code target/import-forms.md}.
+ * entries, or else writes nothing and names the flag to use. The results are listed in {@code target/import-forms.md}.
  */
 @Tag("slow")
 class ImportFormsTest {

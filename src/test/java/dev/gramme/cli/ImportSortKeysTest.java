@@ -186,7 +186,7 @@ class ImportSortKeysTest {
     }
 
     @Test
-    void an_import_continues_if_the_cluster_knows_its_first_record() throws IOException {
+    void an_import_continues_if_the_cluster_knows_its_first_entry() throws IOException {
         Run first = runImport("t.csv", "a,1,x\na,,y", "--sort-column 2");
         String file = directory.resolve("t.csv").toString();
 

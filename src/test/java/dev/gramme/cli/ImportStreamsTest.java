@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Imports inputs that can be read only once, and inputs without records. */
+/** Imports inputs that can be read only once, and inputs without entries. */
 class ImportStreamsTest {
     @TempDir
     Path directory;

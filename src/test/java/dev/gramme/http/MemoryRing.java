@@ -85,7 +85,7 @@ public final class MemoryRing {
         staged = List.of(changes);
     }
 
-    synchronized void standing(String node, MemberDescriptor.ServingState servingState) {
+    synchronized void servingState(String node, MemberDescriptor.ServingState servingState) {
         standings.put(new NodeId(node), servingState);
     }
 

@@ -138,7 +138,7 @@ class ProbesTest {
     void the_cluster_group_names_restarting_members_separately() {
         node.liveness("n2", Liveness.DOWN);
         node.liveness("n3", Liveness.DOWN);
-        node.ring().standing("n3", MemberDescriptor.ServingState.LEAVING_FOR_RESTART);
+        node.ring().servingState("n3", MemberDescriptor.ServingState.LEAVING_FOR_RESTART);
         probe("group/cluster")
                 .statusCode(503)
                 .body(field("checks[0].data.down", equalTo("n2,n3")))

@@ -74,7 +74,9 @@ class DocumentsIT {
         killed.start().awaitReady();
     }
 
-    /** Lets both sides take changes. Then one of the two nodes on the right is alone, and can store no second copy. */
+    /**
+     * Lets both sides take changes. Then one of the two nodes on the right is alone, and can store no second replica.
+     */
     private static void splitAndPause(DocumentLoad load, Namespaces network, TestCluster cluster)
             throws IOException, InterruptedException {
         network.cut();

@@ -60,8 +60,8 @@ class FileTransferIT {
 
                 assertThat(load.wrong()).isEmpty();
                 ReadBack.everywhere(cluster.nodes(), acknowledged, "?r=2&quorum=strict");
-                assertHasCopies(wiped);
-                assertHasCopies(joining);
+                assertHasTransferredFiles(wiped);
+                assertHasTransferredFiles(joining);
                 Figures.show(
                         "bulk-copy",
                         "checkpoints of the wiped node, for " + PARTITIONS + " partitions: "
@@ -92,10 +92,10 @@ class FileTransferIT {
                         .containsPattern("(?m)^gramme_key_collected_total [1-9]"));
     }
 
-    private static void assertHasCopies(TestNode node) throws InterruptedException {
+    private static void assertHasTransferredFiles(TestNode node) throws InterruptedException {
         assertThat(node.get("/q/metrics").body()).containsPattern("(?m)^gramme_bulk_copy_installed_total [1-9]");
         for (int i = 0; i < KEYS; i++) {
-            // An owner answers this read from its own copy.
+            // An owner answers this read from its own replica.
             String path = "/v1/kv/bulk/k" + i + "?r=1&quorum=strict";
             assertThat(Retries.untilAnswered(() -> node.get(path)).body()).isEqualTo(Fixture.noise(i, VALUE_BYTES));
         }

@@ -60,7 +60,7 @@ class FarSitesTest {
                 new SimCluster(Scenario.named("two sites").withNodes(6, 6), 1, Tampering.NONE, new Trace(null));
         SimNode asked = cluster.nodes().getFirst();
         cluster.nodes().forEach(SimNode::start);
-        // The checker judges nothing until the new copies are complete.
+        // The checker judges nothing until the new replicas are complete.
         advance(cluster, 25_000);
         asked.process()
                 .post(new ControlEvent.SetBucket(

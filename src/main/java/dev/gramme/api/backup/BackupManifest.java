@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param missing the partitions that no owner delivered
  * @param duringTransactions whether the backup may hold a part of a transaction; null in manifests of older versions
  * @param consistent whether its strong keys come from a snapshot, which holds every transaction whole or not at all
- * @param incomplete the verdict of the command that made it. Since 0.7: whether a partition has too few intact copies
+ * @param incomplete the decision of the command that made it. Since 0.7: whether a partition has too few intact
+ *     replicas
  * @param endedLocally by the clock of the command's machine; the other times are the cluster's. Null before format 4
  * @param predecessors the earlier backups that would reveal a loss of data: the largest, and the last of each other
  *     cluster

@@ -13,14 +13,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that imports one record, an entry of the input with a key and its values. It does no I/O:
+ * The state machine that imports one entry of the input, which has a key and its values. It does no I/O:
  * {@link Import} sends the operation that {@link #writeOperation} produces, passes the result to {@link #answered}, and
- * repeats that until the record is done.
+ * repeats that until the entry is done.
  *
  * <ol>
  *   <li>Put the value on the condition that the key has none. Most keys are new, so this is usually all. For a key that
  *       is known to be new ({@link NewKeys}), or if siblings are wanted, the condition is left out.
- *   <li>If the condition fails, get the key. If it has the record's values already, the record is done.
+ *   <li>If the condition fails, get the key. If it has the entry's values already, the entry is done.
  *   <li>Otherwise keep the key as it is, or put the value with the context of that get ({@link OtherValues}).
  *   <li>An exported key may have had siblings. Put the remaining ones without a context, so that they become siblings
  *       again.
@@ -38,19 +38,19 @@ final class EntryWrite {
     /** How to treat other values that the key has. */
     enum OtherValues {
         REPLACED,
-        /** The key stays as it is, and the record is not written. */
+        /** The key stays as it is, and the entry is not written. */
         KEPT,
-        /** The record's values become siblings of them. */
+        /** The entry's values become siblings of them. */
         JOINED
     }
 
     /**
      * Where and how to write.
      *
-     * @param jobId names the run of the import and becomes part of the idempotency keys, so that another run's writes are
-     *     not taken for retries
-     * @param ofExported how to treat other values, if the record was exported
-     * @param ofOthers the same for all other records
+     * @param jobId names the run of the import and becomes part of the idempotency keys, so that another run's writes
+     *     are not taken for retries
+     * @param ofExported how to treat other values, if the entry was exported
+     * @param ofOthers the same for all other entries
      */
     record Target(String bucket, String jobId, OtherValues ofExported, OtherValues ofOthers) {}
 
@@ -65,7 +65,7 @@ final class EntryWrite {
     private final ImportEntry entry;
     private final Target target;
     private final OtherValues otherValues;
-    /** The values that are still to be written, by their index in the record. */
+    /** The values that are still to be written, by their index in the entry. */
     private final List<Integer> unwritten = new ArrayList<>(1);
 
     /** Whether to write without a condition and without a context. */
@@ -113,12 +113,12 @@ final class EntryWrite {
         return isReading;
     }
 
-    /** Whether the key had exactly the record's values before. */
+    /** Whether the key had exactly the entry's values before. */
     boolean foundEqual() {
         return foundEqual;
     }
 
-    /** Whether the key has other values, and the record was not written. */
+    /** Whether the key has other values, and the entry was not written. */
     boolean keptOthers() {
         return keptOthers;
     }
@@ -235,7 +235,7 @@ final class EntryWrite {
             context = answer.path("context").asText("");
             return Step.NEXT;
         }
-        // The key's values are to be kept, unless they are just the first of this record's siblings.
+        // The key's values are to be kept, unless they are just the first of this entry's siblings.
         int written = present.values().size();
         if (written < unwritten.size() && present.areExactly(entry.values(), unwritten.subList(0, written))) {
             // An earlier import wrote these and was interrupted.

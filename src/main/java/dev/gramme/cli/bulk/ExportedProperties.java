@@ -59,7 +59,7 @@ record ExportedProperties(ObjectNode json) {
                 parser.skipChildren();
             }
         } catch (IOException notAnExport) {
-            // The reader of the records reports what is wrong with the input.
+            // The reader of the entries reports what is wrong with the input.
         }
         return none();
     }

@@ -18,12 +18,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine of {@code gramme import}. One thread reads the input, and adds a {@link EntryWrite} for each record (a
+ * The engine of {@code gramme import}. One thread reads the input, and adds an {@link EntryWrite} for each entry (a
  * row or object with a key and its values) to the {@link EntryQueue}. A few workers take batches from the queue, send
  * them, and hand each answer to its write, which is then done, has another operation to send, or is retried.
  *
- * <p>The first record that can't be written stops the import: it starts no more requests and waits for those in flight.
- * A record that can't be read stops it too, once the records before it are written.
+ * <p>The first entry that can't be written stops the import: it starts no more requests and waits for those in flight.
+ * An entry that can't be read stops it too, once the entries before it are written.
  */
 final class Import {
     private static final int REQUEST_TIMEOUT = 408;
@@ -43,9 +43,9 @@ final class Import {
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
 
     /**
-     * @param newWrite makes the write of a record
-     * @param giveUp how long to try each record
-     * @param concurrency the most records in flight
+     * @param newWrite makes the write of an entry
+     * @param giveUp how long to try each entry
+     * @param concurrency the most entries in flight
      */
     Import(
             ValidEntries entries,
@@ -92,12 +92,12 @@ final class Import {
         }
     }
 
-    /** Reads up to the end, or up to a record that can't be read. */
+    /** Reads up to the end, or up to an entry that can't be read. */
     private void read() {
         try {
             boolean isGoingOn = true;
             for (ImportEntry input = entries.next(); input != null && isGoingOn; input = entries.next()) {
-                // Records that an interrupted run has finished are not written again, but still count for finding
+                // Entries that an interrupted run has finished are not written again, but still count for finding
                 // repeated keys.
                 if (input.number() > progress.done()) {
                     EntryWrite write = newWrite.apply(input);
@@ -111,7 +111,7 @@ final class Import {
                 }
             }
         } catch (IOException e) {
-            // The queue is not stopped, so the records before this one are still written.
+            // The queue is not stopped, so the entries before this one are still written.
             failure.compareAndSet(null, String.valueOf(e.getMessage()));
         } catch (InterruptedException | RuntimeException | Error e) {
             // Without this, an import that has run out of memory would look complete.
@@ -174,7 +174,7 @@ final class Import {
         ImportEntry input = entry.write.entry();
         String message = "record " + input.number() + " (line " + input.line() + ") was refused: " + problem;
         int status = EntryWrite.status(answer);
-        // Only a refusal that is due to this record's key or value may be skipped. Any other would affect every record.
+        // Only a refusal that is due to this entry's key or value may be skipped. Any other would affect every entry.
         boolean isBadEntry = status == OperationBatches.TOO_LARGE
                 || status == URI_TOO_LONG
                 || BAD_VALUE

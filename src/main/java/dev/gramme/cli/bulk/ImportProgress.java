@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The progress of an import, kept in a file so that an interrupted import can resume.
  *
- * <p>The entries of the input are called records, and are numbered in order. The cluster acknowledges them in any
- * order. The file holds the number up to which all of them are done. The records acknowledged beyond it are written
- * again after an interruption, which changes nothing. Thread-safe.
+ * <p>The entries of the input are numbered in order. The cluster acknowledges them in any order. The file holds the
+ * number up to which all of them are done. The entries acknowledged beyond it are written again after an
+ * interruption, which changes nothing. Thread-safe.
  */
 final class ImportProgress {
     private static final int SAVE_EVERY = 1_000;
@@ -34,7 +34,7 @@ final class ImportProgress {
     private final String identity;
     /** The addresses of the nodes that this run asks. */
     private final List<String> nodes;
-    /** The numbers of the finished records beyond {@link #done}, skipped ones included. Records count from 1. */
+    /** The numbers of the finished entries beyond {@link #done}, skipped ones included. Entries count from 1. */
     private final TreeSet<Long> doneAhead = new TreeSet<>();
 
     /** Those of {@link #doneAhead} that were skipped: refused, expired, or not written because of other values. */
@@ -46,22 +46,22 @@ final class ImportProgress {
     private @Nullable Path file;
 
     private String importId = newImportId();
-    /** The records that earlier runs have written, which do not count for the rate. */
+    /** The entries that earlier runs have written, which do not count for the rate. */
     private long acknowledgedAtStart;
-    /** All records up to this number are finished: acknowledged or skipped. */
+    /** All entries up to this number are finished: acknowledged or skipped. */
     private long done;
     /** The value of {@link #done} at the last save. */
     private long saved;
-    /** The skipped records up to {@link #done}. A resumed import reads the later ones again. */
+    /** The skipped entries up to {@link #done}. A resumed import reads the later ones again. */
     private long skipped;
     /** The part of {@link #skipped} that earlier runs left out. */
     private long skippedBefore;
 
-    /** Acknowledged records whose keys had the same values already. */
+    /** Acknowledged entries whose keys had the same values already. */
     private long foundEqual;
-    /** Records that were not written because their keys have other values. */
+    /** Entries that were not written because their keys have other values. */
     private long keptOthers;
-    /** Records whose values have all expired since they were exported. */
+    /** Entries whose values have all expired since they were exported. */
     private long expired;
 
     private long retries;
@@ -95,8 +95,8 @@ final class ImportProgress {
     /**
      * Loads the progress of an earlier run, and saves the progress from now on in the first writable file.
      *
-     * @param files candidates; each holds one line with the identity, the number of records done, the id, the number
-     *     of records skipped, and the nodes
+     * @param files candidates; each holds one line with the identity, the number of entries done, the id, the number
+     *     of entries skipped, and the nodes
      * @param restart whether to ignore the progress of earlier runs
      * @return the error if no file is writable, else null
      * @throws IOException if one of the files is not a progress file, or is about nodes that may be another cluster's
@@ -112,7 +112,7 @@ final class ImportProgress {
             } catch (IOException e) {
                 firstError = firstError == null ? e : firstError;
                 // This file can't be deleted at the end, so its progress must not be used: the next import would skip
-                // records that it has to write.
+                // entries that it has to write.
                 begin(0, 0, newImportId());
             }
         }
@@ -137,7 +137,7 @@ final class ImportProgress {
         String savedImportId = fields[2];
         String savedSkipped = fields[3];
         String savedNodes = fields.length > 4 ? fields[4] : null;
-        // Without a node in common, this may be another cluster, which lacks the records that are already done.
+        // Without a node in common, this may be another cluster, which lacks the entries that are already done.
         if (savedNodes != null
                 && Collections.disjoint(nodes, List.of(savedNodes.split(",")))
                 && !savedDone.equals("0")) {
@@ -177,28 +177,28 @@ final class ImportProgress {
         return done;
     }
 
-    /** Returns the number of records acknowledged, in this run and before. */
+    /** Returns the number of entries acknowledged, in this run and before. */
     synchronized long acknowledged() {
         return done - skipped + doneAhead.size() - skippedAhead.size();
     }
 
-    /** Finishes a record that was not written. */
+    /** Finishes an entry that was not written. */
     synchronized void skipped(long number) {
         skippedAhead.add(number);
         acknowledged(number, /* wasEqual= */ false);
     }
 
-    /** Returns the number of records that earlier runs of this import left out. */
+    /** Returns the number of entries that earlier runs of this import left out. */
     synchronized long skippedBefore() {
         return skippedBefore;
     }
 
-    /** Tracks the keys of the written records, in this run and before. */
+    /** Tracks the keys of the written entries, in this run and before. */
     RepeatedKeys repeated() {
         return repeated;
     }
 
-    /** @param invalid the number of records that were skipped as invalid */
+    /** @param invalid the number of entries that were skipped as invalid */
     synchronized ImportResult result(String bucket, long invalid) {
         long entries = Math.max(0, acknowledged() - repeated.count());
         return new ImportResult(bucket, entries, foundEqual, invalid, keptOthers, expired, repeated.count());
@@ -209,7 +209,7 @@ final class ImportProgress {
         skipped(number);
     }
 
-    /** Finishes a record whose write has ended, and counts it by its result. */
+    /** Finishes an entry whose write has ended, and counts it by its result. */
     synchronized void done(EntryWrite write) {
         long number = write.entry().number();
         if (write.keptOthers()) {
@@ -224,8 +224,8 @@ final class ImportProgress {
     }
 
     /**
-     * Marks a record as finished, advances {@link #done} up to the next unfinished one, and saves now and then. Skipped
-     * records pass through here too, after they have been added to {@link #skippedAhead}.
+     * Marks an entry as finished, advances {@link #done} up to the next unfinished one, and saves now and then. Skipped
+     * entries pass through here too, after they have been added to {@link #skippedAhead}.
      */
     synchronized void acknowledged(long number, boolean wasEqual) {
         foundEqual += wasEqual ? 1 : 0;
@@ -292,7 +292,7 @@ final class ImportProgress {
         if (total == null) {
             return acknowledged + " records  " + rate;
         }
-        // The total also counts records that are left out.
+        // The total also counts entries that are left out.
         long finished = done + doneAhead.size();
         double share = total == 0 ? 1 : Math.min(1, (double) finished / total);
         return String.format(

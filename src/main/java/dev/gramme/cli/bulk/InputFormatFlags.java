@@ -168,7 +168,7 @@ final class InputFormatFlags {
         }
     }
 
-    /** Returns everything that decides which records the input contains. */
+    /** Returns everything that decides which entries the input contains. */
     @Override
     public String toString() {
         // Left out if not given, so that an import that an older version began can be continued.

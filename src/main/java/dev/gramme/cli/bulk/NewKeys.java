@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Speeds up a large import into an empty bucket. A key is certainly new if the bucket was empty when the import began
- * and no earlier record of the input had that key. Its {@link EntryWrite} then needs no {@code If-None-Match}
+ * and no earlier entry of the input had that key. Its {@link EntryWrite} then needs no {@code If-None-Match}
  * condition, so the nodes need not read the key first. If another client writes it meanwhile, the result is siblings,
  * and nothing is lost.
  *
  * <p>The keys seen so far are kept in a Bloom filter of 8 MiB. A false positive only costs time.
  */
 final class NewKeys {
-    /** For fewer records it is not worth checking whether the bucket is empty. */
+    /** For fewer entries it is not worth checking whether the bucket is empty. */
     static final int WORTHWHILE_ENTRIES = 10_000;
 
     private static final int BIT_COUNT_LOG = 26;
@@ -44,7 +44,7 @@ final class NewKeys {
         }
     }
 
-    /** Adds the key of the next record, joined with its sort key, and returns whether the key is certainly new. */
+    /** Adds the key of the next entry, joined with its sort key, and returns whether the key is certainly new. */
     synchronized boolean add(byte[] key) {
         if (bits == null) {
             return false;

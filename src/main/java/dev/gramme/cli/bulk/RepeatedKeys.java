@@ -4,8 +4,8 @@ import dev.gramme.model.text.Units;
 import dev.gramme.tools.input.ImportEntry;
 
 /**
- * Counts the records of an import, that is, the rows of its input, that have the same key and sort key as an earlier
- * one, so that its summary can explain why the bucket has fewer values than the input has rows.
+ * Counts the entries of an import that have the same key and sort key as an earlier one, so that its summary can
+ * explain why the bucket has fewer values than the input has rows.
  *
  * <p>It remembers 64-bit hashes in a table with linear probing, which takes an eighth of the heap at most. Thread-safe.
  */

@@ -49,7 +49,7 @@ final class SortKeyChecks {
         this.kind = kind;
     }
 
-    /** Returns the record with its sort key converted. */
+    /** Returns the entry with its sort key converted. */
     @Nullable
     ImportEntry apply(@Nullable ImportEntry entry) throws IOException {
         warn(order.warning(entry == null));

@@ -7,9 +7,8 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the records of an import, that is, the rows or objects of its input, and numbers the valid ones from 1, which
- * is how {@link ImportProgress} identifies them. An invalid record stops the import, or with {@code --skip-bad-rows} is
- * reported and skipped.
+ * Reads the entries of an import's input, and numbers the valid ones from 1, which is how {@link ImportProgress}
+ * identifies them. An invalid entry stops the import, or with {@code --skip-bad-rows} is reported and skipped.
  */
 final class ValidEntries {
     private final EntryReader reader;
@@ -18,7 +17,7 @@ final class ValidEntries {
     private long number;
     private long skipped;
 
-    /** @param maxReported how many skipped records to print */
+    /** @param maxReported how many skipped entries to print */
     ValidEntries(EntryReader reader, boolean skipsBadRows, int maxReported) {
         this.reader = reader;
         this.skipsBadRows = skipsBadRows;
@@ -26,7 +25,7 @@ final class ValidEntries {
     }
 
     /**
-     * Returns the next record, or null at the end. Only one thread may call this, and it blocks on a slow input.
+     * Returns the next entry, or null at the end. Only one thread may call this, and it blocks on a slow input.
      *
      * @throws IOException naming the line that can't be read
      */
@@ -46,7 +45,7 @@ final class ValidEntries {
         }
     }
 
-    /** Skips a record that is invalid, or that the cluster refuses. Returns false if it should stop the import. */
+    /** Skips an entry that is invalid, or that the cluster refuses. Returns false if it should stop the import. */
     synchronized boolean skip(String problem) {
         if (skipsBadRows && skipped++ < maxReported) {
             System.err.println("skipped: " + problem);

@@ -71,7 +71,7 @@ final class LiveMigration implements LiveCopy.Effects {
     }
 
     private CopyPosition follow(boolean finishes) throws IOException, InterruptedException {
-        // This copy may have stood by for a long time.
+        // This instance of the command may have stood by for a long time.
         requireTarget();
         CopyPosition start = saved.read().isEmpty()
                 ? LiveCopy.begin(source, target.count(1, count -> {}) == 0, wallMillis())

@@ -27,7 +27,7 @@ import java.util.function.Consumer;
  */
 final class Migration {
     private final ProgressLine line = new ProgressLine();
-    /** The records that the current pass has finished, including those that it skipped at the beginning. */
+    /** The entries that the current pass has finished, including those that it skipped at the beginning. */
     private long done;
 
     private final Comparison comparison;
@@ -77,7 +77,7 @@ final class Migration {
         return result();
     }
 
-    /** Reads the export in chunks, beginning after {@code from} records, and shows the progress. */
+    /** Reads the export in chunks, beginning after {@code from} entries, and shows the progress. */
     private void pass(String verb, long from, TableExport.Chunks work) throws IOException, InterruptedException {
         long beganNanos = System.nanoTime();
         long total = export.description().entries();

@@ -88,7 +88,7 @@ public final class MigrationFlags {
             TableClient.at(nodes, table, () -> Retries.within(giveUp)).call("CreateTable", request);
             System.err.println("created table " + table + ", with only its keys, indexes and capacity");
         } catch (TableClient.RefusedException e) {
-            // Another copy of the command may have been faster.
+            // Another instance of the command may have been faster.
             if (!e.type().equals("ResourceInUseException")) {
                 throw e;
             }

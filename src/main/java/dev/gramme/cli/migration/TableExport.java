@@ -40,10 +40,10 @@ import java.util.zip.ZipException;
 final class TableExport {
     static final String SUMMARY = "manifest-summary.json";
     private static final String FILES = "manifest-files.json";
-    private static final int CHUNK_RECORDS = 1_000;
+    private static final int CHUNK_ENTRIES = 1_000;
     private static final int CHUNK_BYTES = 2 << 20;
 
-    /** Receives consecutive records. No key occurs twice in an export. */
+    /** Receives consecutive entries. No key occurs twice in an export. */
     interface Chunks {
         void accept(List<ItemChange> changes) throws IOException, InterruptedException;
     }
@@ -64,7 +64,7 @@ final class TableExport {
                 .lines()
                 .filter(line -> !line.isBlank())
                 .forEach(line -> files.add(StoredItems.parse(Bytes.utf8(line))));
-        long listed = files.stream().mapToLong(TableExport::recordsOf).sum();
+        long listed = files.stream().mapToLong(TableExport::entriesOf).sum();
         if (listed != description.entries()) {
             throw damaged(
                     folder.describe(FILES), "it lists " + listed + " records instead of " + description.entries());
@@ -120,22 +120,22 @@ final class TableExport {
         return description;
     }
 
-    private static long recordsOf(JsonNode file) {
+    private static long entriesOf(JsonNode file) {
         return file.path("itemCount").asLong();
     }
 
     /**
-     * Reads the records in a fixed order, and checks each against the table, and each file against the manifest.
+     * Reads the entries in a fixed order, and checks each against the table, and each file against the manifest.
      *
-     * @param skipped the number of first records to leave out
+     * @param skipped the number of first entries to leave out
      */
     void read(Table table, long skipped, Chunks chunks) throws IOException, InterruptedException {
         long before = 0;
         for (JsonNode file : files) {
-            if (before + recordsOf(file) > skipped) {
+            if (before + entriesOf(file) > skipped) {
                 read(file, table, skipped - before, chunks);
             }
-            before += recordsOf(file);
+            before += entriesOf(file);
         }
     }
 
@@ -155,7 +155,7 @@ final class TableExport {
                     chunk.add(change(StoredItems.parse(Bytes.utf8(line)), table));
                     bytes += line.length();
                 }
-                if (chunk.size() == CHUNK_RECORDS || bytes >= CHUNK_BYTES) {
+                if (chunk.size() == CHUNK_ENTRIES || bytes >= CHUNK_BYTES) {
                     chunks.accept(chunk);
                     chunk = new ArrayList<>();
                     bytes = 0;
@@ -163,7 +163,7 @@ final class TableExport {
             }
             // Reads any remaining bytes, so that the MD5 covers the whole file.
             stored.transferTo(OutputStream.nullOutputStream());
-            if (records != recordsOf(file)
+            if (records != entriesOf(file)
                     || !contains(
                             file.path("md5Checksum").asText(),
                             stored.getMessageDigest().digest())) {

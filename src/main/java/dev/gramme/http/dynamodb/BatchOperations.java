@@ -114,7 +114,7 @@ class BatchOperations implements Operations {
         }
 
         /**
-         * Runs rounds until no part is left, the batch {@link #isFull}, or something has failed and the patience is
+         * Runs rounds until no part is left, the batch {@link #isFull}, or something has failed and the timeout is
          * used up.
          */
         Uni<?> run() {

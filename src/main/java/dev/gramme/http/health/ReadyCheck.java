@@ -59,7 +59,7 @@ public class ReadyCheck implements HealthCheck {
     private final ClusterLoad load;
     /** Whether a probe has found that this node can serve, or that it has waited long enough. */
     private volatile boolean serving;
-    /** Whether a probe in this node's first run has found another member incomplete, or none complete. */
+    /** Whether a probe in this node's first boot has found another member incomplete, or none complete. */
     private volatile boolean isClusterNew;
 
     /** The fewest hints that the other members have reported together. */

@@ -19,9 +19,9 @@ import java.util.concurrent.ConcurrentHashMap;
 /**
  * Finds out whether a new secondary index is complete, so that queries can be refused until then.
  *
- * <p>When its pass has finished, each partition writes a <i>mark</i>, a hidden key that any node can read
- * ({@link PassMarkers}). This class reads the marks that it has not seen yet. Once it has found all, it records in the
- * bucket's properties that the index is built.
+ * <p>When its pass has finished, each partition writes a <i>marker</i>, a hidden key that any node can read
+ * ({@link PassMarkers}). This class reads the markers that it has not seen yet. Once it has found all, it records in
+ * the bucket's properties that the index is built.
  */
 @ApplicationScoped
 public class IndexBuilds {

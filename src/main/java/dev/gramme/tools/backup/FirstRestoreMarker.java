@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
  * made at the time of the first restore, and B refuses them once it has purged later tombstones.
  *
  * <p>The time is the {@code Last-Modified} of the key. It can't be kept with the backup, whose directory may be a copy.
- * A restore with {@code --as} has a mark of its own, which also shows that the bucket with the new name was created by
- * that restore.
+ * A restore with {@code --as} has a marker of its own, which also shows that the bucket with the new name was created
+ * by that restore.
  */
 final class FirstRestoreMarker {
     static final String BUCKET = "gramme-restores";
@@ -53,7 +53,8 @@ final class FirstRestoreMarker {
     }
 
     private static String path(String name) {
-        // One copy is enough: the cluster may consist of a single node, and the time matters only after a day or more.
+        // One replica is enough: the cluster may consist of a single node, and the time matters only after a day or
+        // more.
         return "/v1/kv/" + BUCKET + "/" + RestPaths.encode(name) + "?r=1&w=1";
     }
 
@@ -102,14 +103,14 @@ final class FirstRestoreMarker {
         return null;
     }
 
-    /** Reads the marks in a backup. A schedule may run during a restore, so only those from before it began count. */
+    /** Reads the markers in a backup. A schedule may run during a restore, so only those from before it began count. */
     static Succession.@Nullable Restores restoresIn(StoredBackup backup, Retention.Backup earlier) throws IOException {
         Map<String, Instant> markers = new HashMap<>();
         try {
             backup.readValues(
                     BUCKET, (key, versions) -> markers.put(key.name().text(), firstTime(versions)), share -> {});
         } catch (DamageException reportedByTheRestore) {
-            // Without the mark, the user chooses.
+            // Without the marker, the user chooses.
         }
         markers.values().removeIf(Instant.parse(backup.manifest().content().began())::isBefore);
         String source = nameOf(backup.manifest().cluster(), earlier.clusterId());

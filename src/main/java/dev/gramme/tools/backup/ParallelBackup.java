@@ -201,7 +201,7 @@ final class ParallelBackup {
                 .toList();
     }
 
-    /** Returns, for each partition, the owners whose intact copies the backup has. */
+    /** Returns, for each partition, the owners whose intact replicas the backup has. */
     synchronized List<List<String>> contributors() {
         return reads.values().stream()
                 .map(read -> read.evidence().conditions(ReplicaCondition.INTACT).stream()

@@ -136,7 +136,7 @@ final class PartitionBackup {
         return members.source(member).fences(partition);
     }
 
-    /** Returns the last attempt, with its verdict. */
+    /** Returns the last attempt, and whether it is complete. */
     PartitionRead evidence() {
         return read;
     }

@@ -123,7 +123,7 @@ public final class Pruning {
     }
 
     /**
-     * Returns the backups that have a {@link ReaderMarker}, and deletes expired marks. The modification time of the
+     * Returns the backups that have a {@link ReaderMarker}, and deletes expired markers. The modification time of the
      * newest manifest serves as the present, so that only the clock of the storage counts.
      */
     private Set<String> beingRead(String newest) throws IOException {

@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  * An empty file next to the backups that keeps {@code gramme backup --keep} from removing one of them ({@link Pruning})
  * while a restore or an export reads it. The reader renews the file every few minutes, and deletes it at the end.
  *
- * <p>No lock is needed. A reader writes its mark and then looks for the backup's manifest, the list of its files;
- * pruning deletes the manifest and then looks for marks. So at least one of them sees the other.
+ * <p>No lock is needed. A reader writes its marker and then looks for the backup's manifest, the list of its files;
+ * pruning deletes the manifest and then looks for markers. So at least one of them sees the other.
  */
 public final class ReaderMarker implements Closeable {
-    /** The mark of a killed reader protects its backup for so long, and so lets it resume. */
+    /** The marker of a killed reader protects its backup for so long, and so lets it resume. */
     static final Duration LIFETIME = Duration.ofHours(1);
 
     private static final Duration RENEWAL = Duration.ofMinutes(5);
@@ -51,7 +51,7 @@ public final class ReaderMarker implements Closeable {
         return marker;
     }
 
-    /** Returns the backup that a file marks; null if it is no mark. */
+    /** Returns the backup that a file marks; null if it is no marker. */
     static @Nullable String backupOf(String file) {
         Matcher name = NAME.matcher(file);
         return name.matches() ? name.group(1) : null;

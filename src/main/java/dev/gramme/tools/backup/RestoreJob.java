@@ -107,7 +107,7 @@ public final class RestoreJob {
             throw new FailedException(describeDifferences());
         }
         String accessKeys = settings.accessKeys() ? accessKeys() : null;
-        // If the mark exists, a bucket with the new name was created by an earlier run of this restore, which may
+        // If the marker exists, a bucket with the new name was created by an earlier run of this restore, which may
         // continue.
         FirstRestoreMarker marker = target.firstRestoreOf(sourceName());
         if (plan.isNameTaken() && marker.find() == null) {
@@ -213,7 +213,7 @@ public final class RestoreJob {
         return byName == null || (byId != null && byId.isBefore(byName)) ? byId : byName;
     }
 
-    /** Returns the name of the {@link FirstRestoreMarker}. Each copy of a bucket or table has a mark of its own. */
+    /** Returns the name of the {@link FirstRestoreMarker}. Each copy of a bucket or table has a marker of its own. */
     private String sourceName() {
         if (!isCopy) {
             return FirstRestoreMarker.nameOf(

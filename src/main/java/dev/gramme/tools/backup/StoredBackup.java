@@ -67,7 +67,7 @@ public final class StoredBackup {
         return archive.location().workDirectory();
     }
 
-    /** Keeps {@code --keep} from removing this backup until the mark is closed. */
+    /** Keeps {@code --keep} from removing this backup until the marker is closed. */
     public ReaderMarker markAsRead() throws IOException {
         return ReaderMarker.set(archive.location(), manifest.name());
     }
@@ -117,7 +117,7 @@ public final class StoredBackup {
                 "partitions checked",
                 file -> check.run(file, depth).ifPresent(lost -> losses.put(file.partition(), lost)));
         // A transaction that was in flight during the backup may have written only some of its keys. These can be
-        // checked only in a second pass, once the transaction records have all been read.
+        // checked only in a second pass, once the transaction statuses have all been read.
         Set<String> unfinished = contents.transactions().unfinishedBuckets();
         if (!unfinished.isEmpty()) {
             // The plan must know these buckets, to leave out those that are beyond the scope.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * {"op":"put","bucket":"carts","key":"ann","text":"milk"}</pre>
  *
  * <p>Other JSON may use the same field names for anything. So an invalid field is only noted, and becomes an error in
- * {@link #toRecord} if the object turns out to be an operation.
+ * {@link #toEntry} if the object turns out to be an operation.
  */
 final class BatchPut {
     private String operation = "";
@@ -71,7 +71,7 @@ final class BatchPut {
     }
 
     /** @param textKey the key, if it is a text */
-    ImportEntry toRecord(@Nullable String textKey, ValueFields fields, long line) throws BadEntryException {
+    ImportEntry toEntry(@Nullable String textKey, ValueFields fields, long line) throws BadEntryException {
         if (!operation.equalsIgnoreCase("put")) {
             throw new BadEntryException(line, "an import takes only puts, not the operation '" + operation + "'");
         }

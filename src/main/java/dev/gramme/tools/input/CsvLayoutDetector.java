@@ -122,7 +122,7 @@ final class CsvLayoutDetector {
                     .filter(row -> !row.cells().isEmpty())
                     .toList();
         }
-        long skipped = linesAboveRecords(rows, sort, above);
+        long skipped = linesAboveEntries(rows, sort, above);
         for (Row row : rows) {
             if (row.line() <= skipped && row.endsWithKey() && !row.beginsWithValue()) {
                 throw new IOException("line " + row.line() + " of " + name + " has the name 'key' where the values"
@@ -150,7 +150,7 @@ final class CsvLayoutDetector {
     /**
      * Returns the number of lines to skip: by --header, or up to the line that names the sort column, or by detection.
      */
-    private long linesAboveRecords(List<Row> rows, @Nullable SortColumn sort, int above) throws IOException {
+    private long linesAboveEntries(List<Row> rows, @Nullable SortColumn sort, int above) throws IOException {
         if (options.header() != null) {
             return above + options.header();
         }
@@ -210,9 +210,9 @@ final class CsvLayoutDetector {
     private char delimiter(InputFormat inputFormat, long above) throws IOException {
         char usual = inputFormat == InputFormat.TSV ? '\t' : ',';
         char best = usual;
-        long bestCount = countRecords(usual, above);
+        long bestCount = countEntries(usual, above);
         for (char delimiter : DELIMITERS.toCharArray()) {
-            long count = countRecords(delimiter, above);
+            long count = countEntries(delimiter, above);
             if (count > bestCount) {
                 best = delimiter;
                 bestCount = count;
@@ -224,7 +224,7 @@ final class CsvLayoutDetector {
             if (rival != best
                     && bestCount > 0
                     && !settled
-                    && countRecords(rival, above) >= MIN_RIVAL_SHARE * bestCount) {
+                    && countEntries(rival, above) >= MIN_RIVAL_SHARE * bestCount) {
                 throw ambiguous(name, best, rival);
             }
         }
@@ -240,15 +240,15 @@ final class CsvLayoutDetector {
      * Counts the rows that have the expected number of columns. Tabs may be tried without quoting too, because a stray
      * quote in a table with tabs must not let the commas in its text pass for the delimiter.
      */
-    private long countRecords(char delimiter, long above) {
-        long count = countRecords(delimiter, options.quotes(), above);
+    private long countEntries(char delimiter, long above) {
+        long count = countEntries(delimiter, options.quotes(), above);
         boolean mayBeUnquoted = delimiter == '\t'
                 && options.quotes() == Quotes.AUTO
                 && QUOTE_AFTER_TAB.matcher(text.head()).find();
-        return mayBeUnquoted ? Math.max(count, countRecords(delimiter, Quotes.NONE, above)) : count;
+        return mayBeUnquoted ? Math.max(count, countEntries(delimiter, Quotes.NONE, above)) : count;
     }
 
-    private long countRecords(char delimiter, Quotes quotes, long above) {
+    private long countEntries(char delimiter, Quotes quotes, long above) {
         int columns = options.sortColumn() == null ? 2 : 3;
         return rows(text, delimiter, quotes, above).stream()
                 .filter(row -> row.has(columns))

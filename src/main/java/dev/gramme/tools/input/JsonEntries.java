@@ -27,7 +27,7 @@ final class JsonEntries implements EntryReader {
         try {
             do {
                 parser.nextToken();
-            } while (isAroundRecords());
+            } while (isAroundEntries());
             return parser.currentToken() == null
                     ? null
                     : objects.read(parser, parser.currentTokenLocation().getLineNr());
@@ -42,7 +42,7 @@ final class JsonEntries implements EntryReader {
     }
 
     /** Whether the current token stands before, between or after the entries. */
-    private boolean isAroundRecords() {
+    private boolean isAroundEntries() {
         JsonToken token = parser.currentToken();
         JsonStreamContext context = parser.getParsingContext();
         if (source == JsonSource.ETCD_ANSWER && token != null) {

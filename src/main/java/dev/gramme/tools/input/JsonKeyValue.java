@@ -31,7 +31,7 @@ final class JsonKeyValue {
                     .build())
             .build();
 
-    private static final String NO_RECORD = "not an object with a \"key\" and a \"value\". To store each object as a"
+    private static final String NO_ENTRY = "not an object with a \"key\" and a \"value\". To store each object as a"
             + " value, name the field with its key in --key-field. If the names of its fields are the keys, convert the"
             + " file with: jq -c 'to_entries[]' FILE";
 
@@ -64,7 +64,7 @@ final class JsonKeyValue {
     static ImportEntry read(JsonParser parser, JsonSource source, Omissions omissions, long line) throws IOException {
         if (parser.currentToken() != JsonToken.START_OBJECT) {
             parser.skipChildren();
-            throw new BadEntryException(line, NO_RECORD);
+            throw new BadEntryException(line, NO_ENTRY);
         }
         JsonKeyValue object = new JsonKeyValue(source);
         while (parser.nextToken() != JsonToken.END_OBJECT) {
@@ -75,10 +75,10 @@ final class JsonKeyValue {
         }
         // Operations have no field "value". Other objects may have an "op" of their own.
         if (object.value == null && object.put.isOperation()) {
-            return object.put.toRecord(object.key, object.fields, line);
+            return object.put.toEntry(object.key, object.fields, line);
         }
         omissions.unknownFields(object.others);
-        return object.toRecord(line);
+        return object.toEntry(line);
     }
 
     private void member(JsonParser parser) throws IOException {
@@ -104,11 +104,11 @@ final class JsonKeyValue {
         parser.skipChildren();
     }
 
-    private ImportEntry toRecord(long line) throws BadEntryException {
+    private ImportEntry toEntry(long line) throws BadEntryException {
         if (key == null || key.isEmpty() || value == null) {
             boolean isItem = others.contains("Item") || others.contains("Items");
             throw new BadEntryException(
-                    line, isItem ? "not an object with a \"key\" and a \"value\". " + DYNAMODB : NO_RECORD);
+                    line, isItem ? "not an object with a \"key\" and a \"value\". " + DYNAMODB : NO_ENTRY);
         }
         return fields.entry(line, source.key(key, line), source.value(value, line), defaultType, "", false);
     }

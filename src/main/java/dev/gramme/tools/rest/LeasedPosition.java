@@ -47,7 +47,7 @@ public final class LeasedPosition implements AutoCloseable {
         this.lease = new ReaderLease(UUID.randomUUID().toString(), new JsonRegister(stored), System::nanoTime);
     }
 
-    /** Waits for as long as another copy of the command holds the lease. */
+    /** Waits for as long as another instance of the command holds the lease. */
     public static LeasedPosition acquire(RestClient nodes, String bucket, String key, Duration giveUp)
             throws InterruptedException {
         LeasedPosition position = new LeasedPosition(nodes, bucket, key, giveUp);
@@ -102,7 +102,7 @@ public final class LeasedPosition implements AutoCloseable {
         }
     }
 
-    /** Frees the lease for the next copy, which otherwise has to wait until it expires. */
+    /** Frees the lease for the next instance, which otherwise has to wait until it expires. */
     public void release() throws InterruptedException {
         giveUp = Duration.ZERO;
         close();

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class MemberSearch {
     /** So many connections to a given URL must all reach one process. */
     private static final int CONNECTIONS = 12;
-    /** The run of a member that the asked node has refused, or has not heard since its start. */
+    /** The boot id of a member that the asked node has refused, or has not heard since its start. */
     private static final String NO_BOOT_ID = "0";
 
     private final RestClient given;
@@ -87,7 +87,7 @@ final class MemberSearch {
         }
     }
 
-    /** Returns the run of each member; none if the witness is older than 0.6. */
+    /** Returns the boot id of each member; none if the witness is older than 0.6. */
     private static Map<String, String> bootIds(RestClient witness) {
         HttpResponse<byte[]> response = witness.send("/v1/ring", RestClient.DEFAULT_TIMEOUT, UnaryOperator.identity());
         Map<String, String> bootIds = new HashMap<>();
@@ -105,7 +105,7 @@ final class MemberSearch {
         String url = advertised(member);
         NodeProbe there = at(url);
         String bootId = bootIds.get(member.id());
-        // Version 0.6 omits joining members, and older versions name no run at all. Then the cluster id must do.
+        // Version 0.6 omits joining members, and older versions name no boot id at all. Then the cluster id must do.
         boolean isThere = bootId == null
                 ? there.isOfSameCluster(firstGivenNode()) && !bootIds.containsValue(there.bootId())
                 : !bootId.equals(NO_BOOT_ID) && bootId.equals(there.bootId());

@@ -79,11 +79,11 @@ class EveryPropertyTest {
         }
     }
 
-    private void assertHasAllBut(String bucket, String... lacking) {
+    private void assertHasAllBut(String bucket, String... absent) {
         await().untilAsserted(() -> {
             Map<String, Object> missing = examples();
             shown(bucket).forEach(missing::remove);
-            assertThat(missing.keySet()).as("what the bucket %s lacks", bucket).containsExactly(lacking);
+            assertThat(missing.keySet()).as("what the bucket %s lacks", bucket).containsExactly(absent);
         });
     }
 

@@ -112,7 +112,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void a_refused_record_stops_the_import_and_the_same_command_continues_there() throws IOException {
+    void a_refused_entry_stops_the_import_and_the_same_command_continues_there() throws IOException {
         Path file = file("words", numbers(50));
         node.answering(
                 a -> a.uri().endsWith("/n42") ? Reply.problem(413, "value-too-large", "failed") : Reply.of(204, ""));
@@ -156,7 +156,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void restart_begins_at_the_first_record() throws IOException {
+    void restart_begins_at_the_first_entry() throws IOException {
         Path file = file("words", numbers(5));
         node.answering(a -> a.uri().endsWith("/n5") ? Reply.problem(414, "key-too-long", "failed") : Reply.of(204, ""));
         runImport(file, "--concurrency", "1");
@@ -199,7 +199,7 @@ class ImportCommandTest {
 
     @Test
     @Tag("slow")
-    void no_record_after_an_invalid_one_is_written() throws IOException {
+    void no_entry_after_an_invalid_one_is_written() throws IOException {
         for (int i = 0; i < 100; i++) {
             Run run = runImport(file("data" + i + ".csv", "a,1\nb,2\nc,3,4\nd,5\ne,6\nf,7\n"));
 
@@ -255,7 +255,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void invalid_and_refused_records_are_skipped_and_reported_on_request() throws IOException {
+    void invalid_and_refused_entries_are_skipped_and_reported_on_request() throws IOException {
         node.answering(
                 a -> a.uri().endsWith("/c") ? Reply.problem(413, "value-too-large", "failed") : Reply.of(204, ""));
         Path file = file("data.csv", "a,1\nb\nc,3\nd,4,5\ne,6\n");
@@ -315,10 +315,10 @@ class ImportCommandTest {
 
     @Test
     @Tag("slow")
-    void a_record_that_is_too_large_for_any_request_takes_no_other_with_it() throws IOException {
+    void an_entry_that_is_too_large_for_any_request_takes_no_other_with_it() throws IOException {
         int limit = 3 << 20;
         node.batches = a -> {
-            // The first four records keep all connections busy. Meanwhile the others wait, the large one among them.
+            // The first four entries keep all connections busy. Meanwhile the others wait, the large one among them.
             LockSupport.parkNanos(200_000_000);
             return a.body().length() > limit ? Reply.problem(413, "batch-too-large", "failed") : null;
         };
@@ -377,7 +377,7 @@ class ImportCommandTest {
     }
 
     @Test
-    void many_workers_write_every_record_once() throws IOException {
+    void many_workers_write_every_entry_once() throws IOException {
         Run run = runImport(file("words", numbers(3_000)), "--concurrency", "64");
 
         assertThat(run.status()).as(run.err()).isZero();

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An import that was interrupted resumes with the right numbers, skipped records included. */
+/** An import that was interrupted resumes with the right numbers, skipped entries included. */
 class ImportProgressTest {
     @TempDir
     private Path directory;
@@ -21,7 +21,7 @@ class ImportProgressTest {
     }
 
     @Test
-    void a_skipped_record_that_a_resumed_import_meets_again_counts_once() throws IOException {
+    void a_skipped_entry_that_a_resumed_import_meets_again_counts_once() throws IOException {
         ImportProgress first = progress();
         first.acknowledged(1, false);
         first.skipped(3);
@@ -47,7 +47,7 @@ class ImportProgressTest {
     }
 
     @Test
-    void a_record_that_is_left_out_counts_as_finished() throws IOException {
+    void an_entry_that_is_left_out_counts_as_finished() throws IOException {
         ImportProgress progress = progress();
         progress.acknowledged(1, false);
         progress.skipped(2);

@@ -102,7 +102,7 @@ class DoctorCommandTest {
         return Reply.json(Json.pretty(new Probes(List.of(members))));
     }
 
-    /** A member that the others reach, and whose run is its id. */
+    /** A member that the others reach, and whose boot id is its node id. */
     private static Probes.Target advertising(String id, String url) {
         Probes.Report report = new Probes.Report(List.of(), List.of(), List.of("n1", "n2"), List.of());
         return new Probes.Target(id, "127.0.0.1:1", url, id, true, report);

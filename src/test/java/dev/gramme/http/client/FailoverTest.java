@@ -338,9 +338,9 @@ class FailoverTest {
     @Test
     void a_transaction_gets_its_share_of_a_long_timeout() {
         first.answering(WRITTEN);
-        try (Gramme patient =
+        try (Gramme withLongTimeout =
                 Gramme.builder(first.url()).timeout(Duration.ofMinutes(1)).connect()) {
-            patient.transaction().delete(bucket, "k").commit();
+            withLongTimeout.transaction().delete(bucket, "k").commit();
         }
 
         assertThat(first.uris()).containsExactly("POST /v1/transactions?timeout=12000");

@@ -203,11 +203,11 @@ class SharedCacheTest {
         assertThat(call(cache, "k", 2)).isEqualTo(2);
 
         SharedCache brief = instance(gramme, "", Duration.ofSeconds(1));
-        CompletableFuture<Cached> patient = brief.get("other", CompletableFuture::new, true);
+        CompletableFuture<Cached> waiting = brief.get("other", CompletableFuture::new, true);
         Awaitility.await()
                 .atMost(SOON)
-                .until(() -> brief.get("other", () -> completedFuture(3), true).isDone() || patient.isDone());
-        assertThat(patient.join().value()).isEqualTo(3);
+                .until(() -> brief.get("other", () -> completedFuture(3), true).isDone() || waiting.isDone());
+        assertThat(waiting.join().value()).isEqualTo(3);
     }
 
     @Test

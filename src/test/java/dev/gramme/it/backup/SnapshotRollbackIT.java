@@ -45,7 +45,7 @@ class SnapshotRollbackIT {
             TestNode witness = cluster.node(3);
             createStrongBucket(cluster);
             Path snapshot = takeSnapshot(restored);
-            awaitLaterMark(witness, restored, snapshot);
+            awaitLaterEpoch(witness, restored, snapshot);
 
             witness.stop();
             assertThat(NAMES)
@@ -104,14 +104,14 @@ class SnapshotRollbackIT {
         return snapshot;
     }
 
-    private static void awaitLaterMark(TestNode witness, TestNode node, Path snapshot) {
+    private static void awaitLaterEpoch(TestNode witness, TestNode node, Path snapshot) {
         Awaitility.await()
                 .atMost(TIMEOUT)
                 .until(() ->
-                        !marksIn(snapshot).accountsFor(marksIn(witness.data()).of(new NodeId(node.id()))));
+                        !epochsIn(snapshot).accountsFor(epochsIn(witness.data()).of(new NodeId(node.id()))));
     }
 
-    private static SavedDiskEpochs marksIn(Path data) throws IOException {
+    private static SavedDiskEpochs epochsIn(Path data) throws IOException {
         return SavedDiskEpochs.decode(Objects.requireNonNull(AtomicFile.read(data.resolve("marks"))));
     }
 

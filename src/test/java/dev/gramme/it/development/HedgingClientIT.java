@@ -41,7 +41,7 @@ class HedgingClientIT {
     };
 
     @Test
-    void each_write_acts_once_although_its_copies_race(@TempDir Path directory) {
+    void each_write_acts_once_although_its_duplicates_race(@TempDir Path directory) {
         try (TestCluster cluster = TestCluster.start(directory, 3, "--partitions", "16");
                 Gramme gramme = Gramme.builder(cluster.node(1).url())
                         .timeout(Duration.ofMinutes(1))
@@ -51,7 +51,8 @@ class HedgingClientIT {
             Members.awaitComplete(cluster);
             BUCKETS.forEach(gramme::ensure);
 
-            BUCKETS.keySet().forEach(bucket -> sendLateCopy(cluster, gramme.bucket(bucket, Integer.class), bucket));
+            BUCKETS.keySet()
+                    .forEach(bucket -> sendLateDuplicate(cluster, gramme.bucket(bucket, Integer.class), bucket));
             assertThat(cluster.node(1)
                             .put("/v1/kv/b/k", "0", "Idempotency-Key", "i", "Gramme-Attempt", "3 2 1")
                             .body())
@@ -60,7 +61,7 @@ class HedgingClientIT {
         }
     }
 
-    private static void sendLateCopy(TestCluster cluster, Bucket<Integer> bucket, String name) {
+    private static void sendLateDuplicate(TestCluster cluster, Bucket<Integer> bucket, String name) {
         long now = System.currentTimeMillis();
         String[] headers = {
             "Idempotency-Key",
@@ -79,7 +80,7 @@ class HedgingClientIT {
 
         assertThat(status).as(name).isEqualTo(204);
         if (name.equals("siblings")) {
-            // The key can't tell an unknown copy of that age from one that it has forgotten.
+            // The key can't tell an unknown duplicate of that age from one that it has forgotten.
             headers[1] = "unknown";
             assertThat(cluster.node(3).put("/v1/kv/siblings/hot", "0", headers).statusCode())
                     .isEqualTo(410);

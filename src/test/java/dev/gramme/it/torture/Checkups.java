@@ -36,7 +36,7 @@ final class Checkups implements AutoCloseable {
     private static final Duration SILENCE = Duration.ofSeconds(10);
 
     /** These stay true between faults, because of the campaign's setup, its workloads or earlier damage. */
-    private static final Set<String> STANDING = Set.of(
+    private static final Set<String> PERMANENT = Set.of(
             "unsecured",
             "hot-key",
             "many-siblings",
@@ -117,7 +117,7 @@ final class Checkups implements AutoCloseable {
             }
             Diagnosis diagnosis = Json.read(answer.body().getBytes(StandardCharsets.UTF_8), Diagnosis.class);
             return Optional.of(diagnosis.findings().stream()
-                    .filter(finding -> !STANDING.contains(finding.rule()))
+                    .filter(finding -> !PERMANENT.contains(finding.rule()))
                     .filter(finding -> !finding.title().endsWith("without a clean shutdown"))
                     .toList());
         } catch (UncheckedIOException | IOException isDown) {

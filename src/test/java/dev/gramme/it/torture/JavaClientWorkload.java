@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes through the Java client, which is given one URL, finds the other nodes and hedges. Each step makes a quick
- * series of {@link NumberedWrites} to a new key, so that whatever a delayed copy does stays visible until the end.
+ * series of {@link NumberedWrites} to a new key, so that whatever a delayed duplicate does stays visible until the end.
  */
 final class JavaClientWorkload implements Workload {
     private static final String SIBLINGS = "hedged-siblings";

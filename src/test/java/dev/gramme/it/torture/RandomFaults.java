@@ -7,7 +7,7 @@ import java.util.Locale;
 
 /**
  * Puts a cluster through faults in an order that the seed draws. Each kind happens once before any happens again. Each
- * fault ends, and the cluster has all its copies again, before the next one begins.
+ * fault ends, and the cluster has all its replicas again, before the next one begins.
  */
 final class RandomFaults {
     private static final int REQUESTS_BETWEEN = 10;

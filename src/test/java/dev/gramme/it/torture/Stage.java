@@ -53,7 +53,7 @@ record Stage(
         }
     }
 
-    /** Waits until the cluster has all copies again, so that the next fault may destroy one. */
+    /** Waits until the cluster has all replicas again, so that the next fault may destroy one. */
     void awaitWhole() {
         Members.awaitAllUp(cluster);
         Members.awaitComplete(cluster);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The partition files from before sorted runs serve at once, and are converted in the background. */
+/** The partition files from before SSTables serve at once, and are converted in the background. */
 class ConversionTest {
     @TempDir
     private Path directory;

@@ -79,8 +79,8 @@ public final class Listing {
         ring(lines, Objects.requireNonNull(storage.loadTopology()));
         buckets(lines, buckets(storage));
         accessKeys(lines, storage.loadAccessKeys(() -> {}));
-        if (storage.loadEpochs() instanceof byte[] marks) {
-            SavedDiskEpochs.decode(marks)
+        if (storage.loadEpochs() instanceof byte[] epochs) {
+            SavedDiskEpochs.decode(epochs)
                     .formats()
                     .forEach((id, format) -> lines.add("format of " + id + ": " + format));
         }
@@ -211,7 +211,7 @@ public final class Listing {
 
     /**
      * A key and its state: the context, each sibling, each write that is known to be replaced or resent, the ballots,
-     * lock, unsent changes and plain past of a strong key, and a document as readers see it.
+     * lock, unsent changes and pre-consensus history of a strong key, and a document as readers see it.
      */
     public static String record(Key key, VersionSet state) {
         StringBuilder line = new StringBuilder(key.bucket())

@@ -99,7 +99,7 @@ class ReleasedDirectoryTest {
 
     @ParameterizedTest
     @EnumSource(from = "V0_5")
-    void files_of_several_sorted_runs_need_no_conversion(Release release) {
+    void files_of_several_sstables_need_no_conversion(Release release) {
         try (NodeStorage storage = Listing.open(release.unpack("closed", directory), "n1")) {
             storage.openFiles();
             assertThat(storage.fileStatus().oldFiles()).isZero();
@@ -135,10 +135,10 @@ class ReleasedDirectoryTest {
     @ParameterizedTest
     @EnumSource(from = "V0_7")
     void copied_partitions_are_remembered(Release release) throws IOException {
-        IncompletePartitionsFile lacking =
+        IncompletePartitionsFile incomplete =
                 IncompletePartitionsFile.read(release.unpack("damaged", directory), Release.PARTITIONS);
 
-        assertThat(IntStream.range(0, Release.PARTITIONS).filter(lacking::isOnlyCopied))
+        assertThat(IntStream.range(0, Release.PARTITIONS).filter(incomplete::isOnlyCopied))
                 .hasSize(Release.PARTITIONS - 1);
     }
 

@@ -69,7 +69,7 @@ public record PlainRequest(KeyCommand command, int partition) {
                         || !options().withTtlSeconds(0).equals(options()));
     }
 
-    /** Whether the write may be a late copy, or rest on an outdated read of a document. */
+    /** Whether the write may be a late duplicate, or rest on an outdated read of a document. */
     boolean mayBeInvalid() {
         return command instanceof PutCommand put
                 && (options().attempt() != null

@@ -158,7 +158,7 @@ public final class WatchedRequest {
                 && request.options().timeoutMillis() >= 3_000;
     }
 
-    /** A get can't count on a fallback in place of an owner that has lost its copy or can't read it. */
+    /** A get can't count on a fallback in place of an owner that has lost its replica or can't read it. */
     private boolean needsOwners() {
         return request.options().strict() || (hasDamagedOwner && !request.isPut());
     }

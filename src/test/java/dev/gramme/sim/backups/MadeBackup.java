@@ -13,7 +13,7 @@ import java.util.SortedMap;
 /**
  * A simulated backup that was called complete.
  *
- * @param ofAllMembers the partitions for which no member is lacking
+ * @param ofAllMembers the partitions for which no member is missing
  * @param catalogues those of its sources, as they were when it began
  */
 public record MadeBackup(

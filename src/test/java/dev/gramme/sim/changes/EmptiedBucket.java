@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fills a plain bucket, empties it and makes it strong, while one member misses the deletes and the change. That member
- * then takes stray writes. Steps follow each other by time, so that any fault can come between them.
+ * then takes unordered writes. Steps follow each other by time, so that any fault can come between them.
  */
 public final class EmptiedBucket {
     private static final int KEYS = 8;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * No value that a majority had deleted before its bucket became strong reaches the lost-and-found bucket. Each
- * acknowledged stray write does, unless its key still has it.
+ * acknowledged unordered write does, unless its key still has it.
  */
 public final class OnlyStrayWritesAreSaved {
     /** A value, with the times of the request that has written or deleted it. */

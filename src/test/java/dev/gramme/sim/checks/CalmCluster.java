@@ -69,7 +69,7 @@ record CalmCluster(SimCluster cluster) {
 
     /**
      * Returns whether a request for a strong key had to be decided. It needs more than half of each set of owners, with
-     * complete copies and room on their disks. Any node may have been its proposer, so all must have confirmed the
+     * complete replicas and room on their disks. Any node may have been its proposer, so all must have confirmed the
      * ring.
      */
     private boolean hasMajority(NodeId asked, Key key, long invokedNanos) {

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  *   <li>All nodes use the same ring, and no ring change is in progress.
  *   <li>All hints are delivered.
  *   <li>Each partition is on its owners alone, complete, and with equal states and trees.
- *   <li>All corrupt records are found, and all files with bad sectors replaced.
+ *   <li>All corrupt states are found, and all files with bad sectors replaced.
  *   <li>No client request is left over.
  * </ul>
  */

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Restores each backup that is called complete. It must have every write or delete that a majority of its owners had
- * acknowledged before the backup began, or a later state of that key. If no member is lacking, that holds for every
+ * acknowledged before the backup began, or a later state of that key. If no member is missing, that holds for every
  * acknowledged write. It must also have what any of its sources knew of the buckets, and no bucket of another cluster.
  */
 public final class CompleteBackupsHaveEverything extends LiveChecker {
@@ -116,7 +116,7 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
             VersionSet saved = backup.states().getOrDefault(key, VersionSet.EMPTY);
             checkWrites(backup, writes, saved);
             VersionSet found = restored.state(key);
-            // Of a strong key's stray writes, a restore keeps one.
+            // Of a strong key's unordered writes, a restore keeps one.
             boolean isStray = found.register() != null && !Register.isProposed(saved);
             if (!isStray && !lastingValues(found).equals(lastingValues(saved))) {
                 addFinding(backup, "restores " + key + " as " + lastingValues(found) + ", but has " + saved);

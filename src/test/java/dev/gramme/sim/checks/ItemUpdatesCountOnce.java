@@ -53,7 +53,7 @@ public final class ItemUpdatesCountOnce {
             for (StrongOperation update : all) {
                 boolean isThere = names.remove(update.name());
                 boolean isLost = !isThere && update.isDecided();
-                // An update is acknowledged with a single copy if its node can reach no other.
+                // An update is acknowledged with a single replica if its node can reach no other.
                 Excuse excuse = isLost
                         ? cluster.history()
                                 .losses()
@@ -69,7 +69,7 @@ public final class ItemUpdatesCountOnce {
         return findings;
     }
 
-    /** Whether the item has counted this many updates, apart from further copies of those that it had to forget. */
+    /** Whether the item has counted this many updates, apart from further duplicates of those that it had to forget. */
     private boolean isCounted(Item item, int expected, Key key, History history) {
         if (ItemWrites.number(expected).equals(item.get("n"))) {
             return true;

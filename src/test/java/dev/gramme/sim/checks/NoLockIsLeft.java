@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks that a healed cluster soon has no lock and no unfinished record of a transaction, without any client's help.
+ * Checks that a healed cluster soon has no lock and no unfinished status of a transaction, without any client's help.
  */
 public final class NoLockIsLeft {
     private static final int MAX_SECONDS = 20;

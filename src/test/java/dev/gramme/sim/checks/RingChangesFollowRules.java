@@ -184,7 +184,9 @@ public final class RingChangesFollowRules extends LiveChecker {
         }
     }
 
-    /** A rollback brings delivered hints back. After a missed purge, the record that promises its fence drops them. */
+    /**
+     * A rollback brings delivered hints back. After a missed purge, the log entry that promises its fence drops them.
+     */
     private boolean isDeliveredAndOutdated(Mutation.DropHint drop, VersionSet hinted, List<Mutation> mutations) {
         return mutations.stream().anyMatch(Mutation.PromiseFence.class::isInstance)
                 && knows(drop.owner(), drop.key(), hinted);

@@ -70,7 +70,7 @@ public final class RollbacksAreNoticed extends LiveChecker {
         }
     }
 
-    /** A member drops the mark of a node whose join is superseded, and is no witness when that node joins again. */
+    /** A member drops the epoch of a node whose join is superseded, and is no witness when that node joins again. */
     private boolean hasForgottenJoiner(NodeId from, NodeId to, Message.DiskEpochs epochs) {
         Set<NodeId> members = cluster.rings().settled().members().keySet();
         return epochs.remembered().equals(DiskEpoch.NONE)

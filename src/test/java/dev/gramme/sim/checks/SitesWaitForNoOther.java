@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * does.
  */
 public final class SitesWaitForNoOther extends LiveChecker {
-    /** Gets ask an owner last for a second after it has reported an incomplete copy. */
+    /** Gets ask an owner last for a second after it has reported an incomplete replica. */
     private static final long AVOIDED_NANOS = 1_100 * Timeline.MILLI;
 
     private final SimCluster cluster;
@@ -96,7 +96,7 @@ public final class SitesWaitForNoOther extends LiveChecker {
                 .allMatch(owner -> !cluster.node(owner).now().isConfirmed() && !recoveries.mustBeConfirmed(owner));
     }
 
-    /** Whether all of the site's owners, at least two, have worked for a while, with complete copies and one ring. */
+    /** Whether all of the site's owners, at least two, have worked for a while, with complete replicas and one ring. */
     private boolean isSiteAble(NodeProcess asked, Key key, long invoked) {
         Ring ring = asked.topology().settled();
         int partition = cluster.partitionOf(key);

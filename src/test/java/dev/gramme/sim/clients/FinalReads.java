@@ -74,7 +74,7 @@ public final class FinalReads {
         return finalStates;
     }
 
-    /** Whether the keys of a converged cluster may yet be purged, expire, or get the late copy of a message. */
+    /** Whether the keys of a converged cluster may yet be purged, expire, or get the late duplicate of a message. */
     private boolean mayStillChange() {
         return cluster.isPurging()
                 || cluster.workload().ttlShare() > 0

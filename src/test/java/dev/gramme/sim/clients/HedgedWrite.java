@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 
 /**
  * One write that is hedged as the Java client does it, with its {@link WriteDates}. The network between client and
- * nodes often delays one of the two copies until long after the other has been answered.
+ * nodes often delays one of the two duplicates until long after the other has been answered.
  */
 public final class HedgedWrite {
     private static final long DELAY_NANOS = 10 * Timeline.MILLI;
     private static final int MAX_HELD_MILLIS = 1_000;
 
-    /** Carries out a copy that has reached a node, as the REST API would. */
+    /** Carries out a duplicate that has reached a node, as the REST API would. */
     public interface Handler {
         void handle(NodeProcess process, RequestOptions options, Consumer<PutOutcome> reply);
     }
@@ -58,7 +58,7 @@ public final class HedgedWrite {
                 && !cluster.scenario().has(Feature.TINY_QUEUES);
     }
 
-    /** Dates a write by the latest confirmed clock. Without one, its copies are refused as late. */
+    /** Dates a write by the latest confirmed clock. Without one, its duplicates are refused as late. */
     public static WriteDates datesIn(SimCluster cluster) {
         long latestMillis = cluster.serving().stream()
                 .map(process -> cluster.node(process.node()).now())
@@ -73,17 +73,17 @@ public final class HedgedWrite {
         return new AttemptTimes(times[0], times[1], times[2]);
     }
 
-    /** Returns a delay for a copy that is held up, with all magnitudes equally likely. */
+    /** Returns a delay for a duplicate that is held up, with all magnitudes equally likely. */
     public static long heldNanos(Randomness random) {
         return Math.max(1, random.between(MAX_HELD_MILLIS / 2, MAX_HELD_MILLIS) >> random.below(8)) * Timeline.MILLI;
     }
 
-    /** @param then receives whether the write is acknowledged, as soon as it is, or when all copies have ended */
+    /** @param then receives whether the write is acknowledged, as soon as it is, or when all duplicates have ended */
     public void run(Consumer<Boolean> then) {
         run(random.chance(0.6) ? heldNanos(random) : 0, random.chance(0.3) ? heldNanos(random) : 0, then);
     }
 
-    /** Holds each copy up for as long as the caller says. */
+    /** Holds each duplicate up for as long as the caller says. */
     void run(long firstHeldNanos, long secondHeldNanos, Consumer<Boolean> then) {
         send(firstHeldNanos, then);
         timeline.after(dates.waitNanos(timeline.nowNanos()), () -> {

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The only writer of one key, which hedges all its writes. They come in bursts, so that delayed copies meet later
+ * The only writer of one key, which hedges all its writes. They come in bursts, so that delayed duplicates meet later
  * writes. The first burst is long enough for the key to forget its beginning.
  */
 public final class HedgingClient {
@@ -95,7 +95,7 @@ public final class HedgingClient {
         if (left <= SHORT_BURST) {
             hedged.run(next);
         } else {
-            // The first copies of the long burst arrive after its end, and the others must not slow it down.
+            // The first duplicates of the long burst arrive after its end, and the others must not slow it down.
             hedged.run(left > longBurst - SHORT_BURST ? 2 * Timeline.SECOND : 0, 0, next);
         }
     }

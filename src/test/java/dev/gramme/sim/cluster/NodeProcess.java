@@ -207,7 +207,7 @@ public final class NodeProcess {
         cluster.timeline().after(SCRUB_NANOS, () -> scrub(0));
     }
 
-    /** Reads the partitions one after the other to find corrupt records. */
+    /** Reads the partitions one after the other to find corrupt states. */
     private void scrub(int partition) {
         if (!ended) {
             if (!node.isPaused()
@@ -292,7 +292,7 @@ public final class NodeProcess {
         return topologies[loop];
     }
 
-    /** Tells the control plane that the node's record of itself changed, for example because its disk is full. */
+    /** Tells the control plane that the node's own descriptor changed, for example because its disk is full. */
     void selfChanged() {
         post(CONTROL, new ControlEvent.SelfChanged(true, !node.disk().isKnownFull()));
     }

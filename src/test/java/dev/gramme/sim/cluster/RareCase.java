@@ -27,9 +27,9 @@ public enum RareCase {
     BACKUP_RESTORED_AFTER_PURGE,
     BACKUP_COMPLETE_WITHOUT_A_MEMBER,
     BACKUP_COMPLETE_DURING_RING_CHANGE,
-    /** A read found a corrupt record. */
+    /** A read found a corrupt state. */
     CORRUPT_RECORD_READ,
-    /** The scrub found a corrupt record before any read did. */
+    /** The scrub found a corrupt state before any read did. */
     CORRUPT_RECORD_SCRUBBED,
     /** A node gave up a file with a bad sector. */
     BAD_SECTOR_SET_ASIDE,

@@ -20,7 +20,7 @@ final class RecordingIncompletePartitions implements IncompletePartitions {
                 .forEach(awaited::set);
     }
 
-    /** Whether the partition has been incomplete ever since this run began, or since all were marked at once. */
+    /** Whether the partition has been incomplete ever since this boot began, or since all were marked at once. */
     boolean isAwaited(int partition) {
         return awaited.get(partition);
     }

@@ -250,7 +250,7 @@ public final class SimCluster {
     /** Returns another installation with the same settings, not yet started. */
     public SimCluster twin() {
         SimCluster twin = new SimCluster(scenario, seed, tampering, new Trace(null));
-        // Otherwise its nodes would draw the same run ids.
+        // Otherwise its nodes would draw the same boot ids.
         twin.nodes()
                 .forEach(node ->
                         IntStream.range(0, 10_000).forEach(i -> node.dice().next()));

@@ -117,7 +117,7 @@ public final class SimNode implements SimNetwork.Host {
         completedNanos.put(partition, cluster.timeline().nowNanos());
     }
 
-    /** Whether this node's copy of the partition was incomplete at any moment since then. */
+    /** Whether this node's replica of the partition was incomplete at any moment since then. */
     public boolean wasIncompleteSince(int partition, long nanos) {
         return disk.incompletePartitions().isIncomplete(partition)
                 || completedNanos.getOrDefault(partition, Long.MIN_VALUE) >= nanos;
@@ -205,7 +205,7 @@ public final class SimNode implements SimNetwork.Host {
         hasSeeds = false;
     }
 
-    /** Ends the process at once. A prefix of the unsynced records survives. */
+    /** Ends the process at once. A prefix of the unsynced log entries survives. */
     public void crash() {
         if (process == null) {
             return;

@@ -112,7 +112,7 @@ public interface Tampering extends BackupTampering {
         return effects;
     }
 
-    /** Changes the marks that a starting node finds on its disk. */
+    /** Changes the epochs that a starting node finds on its disk. */
     default SavedDiskEpochs epochs(SavedDiskEpochs saved) {
         return saved;
     }
@@ -146,7 +146,7 @@ public interface Tampering extends BackupTampering {
         return false;
     }
 
-    /** Returns whether a bulk copy replaces the states that a node has. */
+    /** Returns whether a file transfer replaces the states that a node has. */
     default boolean installsCopiesOnTop() {
         return false;
     }

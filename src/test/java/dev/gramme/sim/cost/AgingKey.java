@@ -63,7 +63,7 @@ final class AgingKey {
     /** The bytes for one write, on all nodes together, with their background work. */
     record Cost(long logged, long sent) {}
 
-    /** Encodes each record as the real log does. */
+    /** Encodes each log entry as the real log does. */
     private static final class CountedLog implements Tampering {
         boolean isCounting;
         long bytes;

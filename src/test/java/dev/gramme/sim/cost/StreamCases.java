@@ -59,7 +59,7 @@ final class StreamCases {
         client.write(100, 100, number -> client.put(client.key(number), Content.delete()));
     }
 
-    /** The same in one transaction, whose own record is small. */
+    /** The same in one transaction, whose own status is small. */
     static void transactionOverLargeValues(CostSimulation run) {
         HeavyClient client = withHistory(run);
         int keys = 40;

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records of one disk whose bits have flipped. Their checksums no longer match, so a node that reads one notices.
+ * The states of one disk whose bits have flipped. Their checksums no longer match, so a node that reads one notices.
  */
 public final class CorruptStates {
     private record Corrupt(int partition, VersionSet state) {}
@@ -20,7 +20,7 @@ public final class CorruptStates {
         byKey.put(key, new Corrupt(partition, state));
     }
 
-    /** Returns what a reader would get that ignored the checksum; null if the record is intact. */
+    /** Returns what a reader would get that ignored the checksum; null if the state is intact. */
     @Nullable
     public VersionSet find(Key key) {
         Corrupt corrupt = byKey.get(key);
@@ -35,7 +35,7 @@ public final class CorruptStates {
         return !byKey.isEmpty();
     }
 
-    /** Forgets the corrupt records that this mutation replaces or removes. */
+    /** Forgets the corrupt states that this mutation replaces or removes. */
     void apply(Mutation mutation) {
         switch (mutation) {
             case Mutation.SetState set -> byKey.remove(set.key());

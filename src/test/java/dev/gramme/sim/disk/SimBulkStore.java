@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Bulk copies between simulated disks, with one key in each piece. Every partition with a key counts as large. */
+/** File transfers between simulated disks, with one key in each piece. Every partition with a key counts as large. */
 public final class SimBulkStore implements FileTransferStore {
     private final SimNode node;
     private final Randomness random;

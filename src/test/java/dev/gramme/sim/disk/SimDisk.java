@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
 /**
- * One node's disk: a commit log. A record is visible as soon as it is appended. It is durable when an fsync has ended
+ * One node's disk: a commit log. An entry is visible as soon as it is appended. It is durable when an fsync has ended
  * that began after the append.
  *
- * <p>A crash keeps a prefix of the records that were not yet fsynced, and never a record without those before it. A
- * record that a full disk refused stays visible until the process ends, but no node acknowledges it.
+ * <p>A crash keeps a prefix of the entries that were not yet fsynced, and never an entry without those before it. An
+ * entry that a full disk refused stays visible until the process ends, but no node acknowledges it.
  */
 public final class SimDisk {
     private static final long UNSYNCED_ACKNOWLEDGEMENT_NANOS = 50 * Timeline.MICRO;
@@ -137,7 +137,7 @@ public final class SimDisk {
         visible.apply(set);
     }
 
-    /** Returns whether there is room for a bulk copy, and no replay of the log could drop it. */
+    /** Returns whether there is room for a file transfer, and no replay of the log could drop it. */
     public boolean canInstall(int partition) {
         return !full
                 && unsynced.stream()
@@ -148,7 +148,7 @@ public final class SimDisk {
     }
 
     /**
-     * Puts the states of a bulk copy beneath the stored ones, without the log. Returns those that become visible.
+     * Puts the states of a file transfer beneath the stored ones, without the log. Returns those that become visible.
      *
      * @param isOnTop a flaw that only a mutant has
      */
@@ -168,7 +168,7 @@ public final class SimDisk {
         return shown;
     }
 
-    /** Sets the damaged file of a partition aside. Only the records of the log that are not yet fsynced remain. */
+    /** Sets the damaged file of a partition aside. Only the entries of the log that are not yet fsynced remain. */
     public void quarantine(int partition) {
         DiskContents before = visible.copy();
         incompletePartitions.markDamaged(partition);
@@ -213,7 +213,7 @@ public final class SimDisk {
         inThisBoot(CHECKPOINT_NANOS, this::checkpoint);
     }
 
-    /** Writes the refused records to the disk once there is space again. The node is not told. */
+    /** Writes the refused entries to the disk once there is space again. The node is not told. */
     private void checkpoint() {
         if (full || !unsynced.isEmpty()) {
             inThisBoot(CHECKPOINT_NANOS, this::checkpoint);
@@ -235,12 +235,12 @@ public final class SimDisk {
         return refusedHints.contains(partition);
     }
 
-    /** Makes the next fsync fail. Its records are not durable, and the node must stop. */
+    /** Makes the next fsync fail. Its entries are not durable, and the node must stop. */
     public void breakAtNextFsync() {
         breaksAtNextFsync = true;
     }
 
-    /** Records that an fsync or a read of a client's key begins which takes this long. */
+    /** Records the start of an fsync, or of a read of a client's key, that takes this long. */
     public void takes(long nanos) {
         if (nanos > LAG_NANOS) {
             lagsUntilNanos = Math.max(lagsUntilNanos, timeline.nowNanos() + nanos);
@@ -267,12 +267,12 @@ public final class SimDisk {
         this.bytesPerSecond = bytesPerSecond;
     }
 
-    /** Returns the size of the records that were fsynced since the bandwidth was limited. */
+    /** Returns the size of the entries that were fsynced since the bandwidth was limited. */
     public long writtenBytes() {
         return writtenBytes;
     }
 
-    /** Returns the size of the records that wait for a disk with a limited bandwidth. */
+    /** Returns the size of the entries that wait for a disk with a limited bandwidth. */
     public long queuedBytes() {
         return bytesPerSecond == 0
                 ? 0
@@ -294,9 +294,9 @@ public final class SimDisk {
     }
 
     /**
-     * Appends one record.
+     * Appends one entry.
      *
-     * @param durable runs when the record is durable, or at durability {@code interval} shortly after the append
+     * @param durable runs when the entry is durable, or at durability {@code interval} shortly after the append
      * @param broken runs if the fsync fails
      * @return false if the disk is full
      */
@@ -354,7 +354,7 @@ public final class SimDisk {
         return Math.max(nanos, stalledUntilNanos - timeline.nowNanos());
     }
 
-    /** Fsyncs all records that were appended before the fsync began, as one group. */
+    /** Fsyncs all entries that were appended before the fsync began, as one group. */
     private void fsync() {
         int covered = unsynced.size();
         long bytes = queuedBytes();
@@ -381,7 +381,7 @@ public final class SimDisk {
         });
     }
 
-    /** Ends the process without warning. A random prefix of the unsynced records survives. */
+    /** Ends the process without warning. A random prefix of the unsynced entries survives. */
     public void crash() {
         bootId++;
         int survivors = random.below(unsynced.size() + 1);
@@ -450,7 +450,7 @@ public final class SimDisk {
         return epochs;
     }
 
-    /** @param done receives whether the marks are durable; never runs if the process ends first */
+    /** @param done receives whether the epochs are durable; never runs if the process ends first */
     public void saveMarks(SavedDiskEpochs next, Consumer<Boolean> done) {
         inThisBoot(fsyncNanos(random), () -> {
             epochs = full ? epochs : next;

@@ -20,7 +20,7 @@ final class AcceptedLosses {
         keepAccepting(cluster, () -> IntStream.range(0, cluster.partitions()).toArray());
     }
 
-    /** For a disk that is wiped while a partition has no other complete copy, as in a cluster's first seconds. */
+    /** For a disk that is wiped while a partition has no other complete replica, as in a cluster's first seconds. */
     static void ofPartitionsWithoutWitness(SimCluster cluster, NodeId wiped) {
         Ring ring = cluster.rings().settled();
         int[] partitions = IntStream.range(0, ring.partitions())

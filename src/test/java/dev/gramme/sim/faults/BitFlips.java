@@ -23,7 +23,7 @@ final class BitFlips {
     private static final int MAX_FLIPS = 8;
 
     /**
-     * Flips bits in files, after their checksums were made. A node that reads such a record notices. Only records whose
+     * Flips bits in files, after their checksums were made. A node that reads such a state notices. Only states whose
      * newest state is durable and has a value are hit.
      */
     static void flipStoredBits(SimNode node, Randomness dice) {
@@ -37,13 +37,13 @@ final class BitFlips {
                     flipped(record.getValue(), dice.pick(record.getValue().values()), dice);
             node.disk().corruptStates().add(node.cluster().partitionOf(key), key, read);
         }
-        // A read may fail on such a record and get its file quarantined before the checker's next poll.
+        // A read may fail on such a state and get its file quarantined before the checker's next poll.
         node.cluster().reachableQuorums().observe();
     }
 
     /**
      * Flips bits in memory, before a checksum is made. So the node stores a wrong value and can't notice. Spares the
-     * records of background deletes: nobody could say what such a delete was to do.
+     * statuses of background deletes: nobody could say what such a delete was to do.
      */
     static void flipMemoryBits(SimNode node, Randomness dice) {
         List<Map.Entry<Key, VersionSet>> records = recordsWithValues(node);

@@ -26,7 +26,7 @@ class BitFlipsTest {
     private final SimCluster cluster = SimCluster.forEvictions(new Randomness(1), Tampering.NONE);
 
     @Test
-    void a_corrupt_record_excuses_a_put_even_if_it_is_quarantined_between_two_polls() {
+    void a_corrupt_state_excuses_a_put_even_if_it_is_quarantined_between_two_polls() {
         cluster.nodes().forEach(SimNode::start);
         pass(5);
         int partition = cluster.partitionOf(KEY);

@@ -64,7 +64,7 @@ final class EvictionMutants {
         }
     }
 
-    /** A new owner takes only the copy of its first source, as in an ordinary ring change. */
+    /** A new owner takes only the replica of its first source, as in an ordinary ring change. */
     static final class CopiesOneSource implements Tampering {
         private final Map<NodeId, Topology> topologies = new HashMap<>();
 

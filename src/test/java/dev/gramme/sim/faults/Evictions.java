@@ -139,7 +139,7 @@ public final class Evictions {
     private void bringBack(SimNode node, NetworkPartition split) {
         cluster.disturbed();
         if (dice.chance(0.4)) {
-            // A quarantine would spare the writes of the current run.
+            // A quarantine would spare the writes of the current boot.
             node.crash();
         }
         node.start();

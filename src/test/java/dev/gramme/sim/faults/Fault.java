@@ -61,7 +61,7 @@ public enum Fault {
     ROLL_BACK_DISK,
     /**
      * A disk is restored from a snapshot while one member has missed the latest writes and another is paused. The node
-     * crashes before its verdict. After the rebuild, the snapshot is restored again.
+     * crashes before its decision. After the rebuild, the snapshot is restored again.
      */
     RESTORE_SNAPSHOT,
     /** The same with a snapshot that was taken after a clean stop. */

@@ -98,19 +98,19 @@ public final class OlderVersions {
             return message;
         }
         if (message instanceof Message.Sync sync && sync.identityReport() != null) {
-            // The records of these nodes name the present format, so they need the handshake.
+            // The descriptors of these nodes name the present format, so they need the handshake.
             return translate(from, to, sync.withIdentityReport(null)) instanceof Message.Sync older
                     ? older.withIdentityReport(sync.identityReport())
                     : null;
         }
         int newest = Math.min(formatOf(from), formatOf(to));
         if (message instanceof Message.DiskEpochs m && newest < Formats.DISK_EPOCHS) {
-            // In production, the member's record tells that it remembers no marks.
+            // In production, the member's descriptor tells that it remembers no epochs.
             return new Message.DiskEpochs(
                     m.bootId(), m.receiverBootId(), DiskEpoch.NONE, DiskEpoch.NONE, false, m.isAnswer());
         }
         if (message instanceof Message.StoragePoll m && newest < Formats.STORAGE_REPORTS) {
-            // In production, the member's record tells that it sends no reports.
+            // In production, the member's descriptor tells that it sends no reports.
             return new Message.StoragePoll(m.askedNanos(), m.isAnswer(), Message.StorageReport.UNKNOWN);
         }
         Message understood =
@@ -118,7 +118,7 @@ public final class OlderVersions {
         return MessageCodec.formatOf(understood) > newest ? null : understood;
     }
 
-    /** The sender does this itself in production, where the records of members tell their versions. */
+    /** The sender does this itself in production, where the descriptors of members tell their versions. */
     private static Message withOlderBuckets(Message message) {
         if (!(message instanceof Message.Sync m) || m.buckets() == null) {
             return message;

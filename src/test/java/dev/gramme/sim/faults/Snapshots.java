@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /** Restores disks from snapshots at the worst moments. */
 final class Snapshots {
-    /** Enough for a mark to be made, sent and saved. */
+    /** Enough for an epoch to be made, sent and saved. */
     private static final int WITNESSED_MILLIS = 3_000;
 
     private final SimCluster cluster;
@@ -85,7 +85,7 @@ final class Snapshots {
 
     /** See {@link Fault#LATE_WITNESS}. */
     void restoreWithLateWitness() {
-        // Members that share no partition with a node hear of its marks only every ten seconds.
+        // Members that share no partition with a node hear of its epochs only every ten seconds.
         SimNode witness = others.reversed().stream()
                 .filter(this::sharesPartition)
                 .findFirst()
@@ -99,7 +99,7 @@ final class Snapshots {
             restored.start();
             others.forEach(SimNode::start);
         });
-        // Meanwhile the restored node makes more marks than it has lost.
+        // Meanwhile the restored node makes more epochs than it has lost.
         after(1_000 + 3 * WITNESSED_MILLIS, witness::start);
     }
 
@@ -150,7 +150,7 @@ final class Snapshots {
         after(4_000 + WITNESSED_MILLIS, () -> rollBackAll(Witnesses.UNCERTAIN));
     }
 
-    /** Other faults may keep the marks from reaching the witnesses that a script has planned. */
+    /** Other faults may keep the epochs from reaching the witnesses that a script has planned. */
     private boolean isOnlyFault() {
         return cluster.scenario().faults().size() == 1;
     }

@@ -78,7 +78,7 @@ public final class BulkDeletion {
         isCancelledAtEnd = isCancelled;
     }
 
-    /** Returns whether the record of the cancellation was not yet fsynced at a crash, or several disks have lost it. */
+    /** Returns whether the status of the cancellation was not yet fsynced at a crash, or several disks have lost it. */
     public boolean mayHaveLostItsCancellation(History history) {
         if (history.losses().nodesWith(Losses.Kind.SILENT, cancelledNanos, Long.MAX_VALUE) > 1) {
             return true;
@@ -93,7 +93,7 @@ public final class BulkDeletion {
                         > 0;
     }
 
-    /** Returns whether the record of the delete was not yet fsynced at a crash, or several disks have lost it. */
+    /** Returns whether the status of the delete was not yet fsynced at a crash, or several disks have lost it. */
     public boolean mayBeLost(History history) {
         if (history.losses().nodesWith(Losses.Kind.SILENT, invokedNanos, Long.MAX_VALUE) > 1) {
             return true;

@@ -2,7 +2,7 @@ package dev.gramme.sim.history;
 
 /** The reasons for which a checker may pass over one operation. Each is an exception that the manual states. */
 public enum Excuse {
-    /** Two disks, all copies, a site or half of a strong key's owners were lost, or a rollback had no witness. */
+    /** Two disks, all replicas, a site or half of a strong key's owners were lost, or a rollback had no witness. */
     COPIES_LOST,
     /** With {@code --durability interval}, a power failure lost the write before its fsync. */
     NOT_YET_SYNCED,
@@ -28,7 +28,7 @@ public enum Excuse {
     RESULT_LOST_WITH_PROPOSER,
     /** A write replaces the values that its coordinator considers expired. */
     REPLACED_AS_EXPIRED,
-    /** Cut-off members take stray writes, and serve a deleted table if they form a quorum. */
+    /** Cut-off members take unordered writes, and serve a deleted table if they form a quorum. */
     CATALOGUE_MISSED,
     /** The promise holds only once all members are upgraded. */
     OLDER_MEMBER,
@@ -42,7 +42,7 @@ public enum Excuse {
     DISK_SLOW,
     /** A disk that the request needed was full or unreadable. */
     DISK_REFUSES,
-    /** An owner that the request needed was still rebuilding or checking its copy. */
+    /** An owner that the request needed was still rebuilding or checking its replica. */
     COPY_INCOMPLETE,
     /** A node that the request needed had just returned, and gossip had not caught up. */
     NODE_RETURNING,
@@ -52,7 +52,7 @@ public enum Excuse {
     DEADLINE_TOO_SHORT,
     /** Queues were so short that a node could refuse any request. */
     OVERLOADED,
-    /** The store refused the write itself, such as the late copy of a hedged one. */
+    /** The store refused the write itself, such as the late duplicate of a hedged one. */
     WRITE_REFUSED,
     /** Nodes may have disagreed about a strong key's proposer, because a fault had just begun or ended. */
     RECENT_FAULT,

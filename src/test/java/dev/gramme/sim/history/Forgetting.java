@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether a key's bounded memory excuses one write for acting twice. That is so only if the key really had no
- * room for it. A copy that was hedged or resent by a node must be among the key's resent writes, so each independent
- * attempt of a client may leave only one copy that is not.
+ * room for it. A duplicate that was hedged or resent by a node must be among the key's resent writes, so each
+ * independent attempt of a client may leave only one duplicate that is not.
  */
 public final class Forgetting {
     private record Copy(Dot dot, long time, Birth birth) {
@@ -103,7 +103,7 @@ public final class Forgetting {
     }
 
     /**
-     * Returns why the copies of a document's change may not act as one at this time; else null.
+     * Returns why the duplicates of a document's change may not act as one at this time; else null.
      *
      * @param contexts with which clients have written back or deleted the document
      */
@@ -224,7 +224,7 @@ public final class Forgetting {
         return copies.stream().map(copy -> context.covers(copy.dot)).distinct().count() > 1;
     }
 
-    /** Whether a concurrent version has not forgotten the copy, as after a long network partition. */
+    /** Whether a concurrent version has not forgotten the duplicate, as after a long network partition. */
     private static boolean hasRival(Birth forgetting, Dot copy, KeyMemory memory) {
         return memory.births().stream()
                 .anyMatch(other -> !memory.logOf(other).forgotten().covers(copy)

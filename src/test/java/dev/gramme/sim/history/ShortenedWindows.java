@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
  * their age, so a majority of wrong clocks can make a prompt retry act again.
  */
 public final class ShortenedWindows {
-    /** Copies that arrive within this time are one attempt on its way to the coordinator. */
+    /** Duplicates that arrive within this time are one attempt on its way to the coordinator. */
     private static final long FORWARDING_NANOS = 10 * Timeline.MILLI;
 
-    /** A copy may wait this long between its arrival and its turn. */
+    /** A duplicate may wait this long between its arrival and its turn. */
     private static final long WAITING_NANOS = 500 * Timeline.MILLI;
 
     private record Name(Key key, Bytes idempotencyKey) {}
@@ -29,7 +29,7 @@ public final class ShortenedWindows {
     private final PurgedStates purged;
     private final Map<Name, LongSummaryStatistics> arrivals = new HashMap<>();
 
-    /** A copy at a node that is cut off stays in flight until its deadline. */
+    /** A duplicate at a node that is cut off stays in flight until its deadline. */
     private final Map<Name, Long> lastDeadlines = new HashMap<>();
 
     private final Set<Name> datedTooLate = new HashSet<>();
@@ -40,7 +40,7 @@ public final class ShortenedWindows {
         this.purged = purged;
     }
 
-    /** Records that a node gets a copy of a write, from a client or another node. */
+    /** Records that a node gets a duplicate of a write, from a client or another node. */
     public void recordArrival(PutCommand copy, RetryWindow ofNode, long nowNanos) {
         window = ofNode;
         Name name = new Name(copy.key(), copy.action().idempotencyKey());
@@ -48,7 +48,7 @@ public final class ShortenedWindows {
         lastDeadlines.merge(name, nowNanos + copy.options().timeoutMillis() * Timeline.MILLI, Math::max);
     }
 
-    /** Records that a copy is dated only by its arrival, because its sender or receiver is older than 0.6. */
+    /** Records that a duplicate is dated only by its arrival, because its sender or receiver is older than 0.6. */
     public void recordUndatedArrival(PutCommand copy, long nowNanos) {
         Name name = new Name(copy.key(), copy.action().idempotencyKey());
         if (Bucket.isStrong(copy.key())
@@ -57,7 +57,7 @@ public final class ShortenedWindows {
         }
     }
 
-    /** Returns why the key may have forgotten the write before its last copy came; else null. */
+    /** Returns why the key may have forgotten the write before its last duplicate came; else null. */
     public @Nullable Excuse excuse(Key key, String idempotencyKey) {
         Name name = new Name(key, Bytes.utf8(idempotencyKey));
         if (datedTooLate.contains(name)) {

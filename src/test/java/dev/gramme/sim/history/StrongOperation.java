@@ -55,7 +55,7 @@ public final class StrongOperation {
         }
     }
 
-    /** The fate of the values that a write asked for, if its first attempt acted before any retry. */
+    /** What became of the values that a write asked for, if its first attempt acted before any retry. */
     public enum FirstResult {
         RETURNED,
         LOST,
@@ -142,7 +142,7 @@ public final class StrongOperation {
         return Optional.of(known);
     }
 
-    /** Returns this write with only its first result, and a second copy that may act until about that time. */
+    /** Returns this write with only its first result, and a second duplicate that may act until about that time. */
     public List<StrongOperation> actingTwice(long untilNanos) {
         StrongOperation first = new StrongOperation(name, kind, condition, invokedNanos);
         StrongOperation second = new StrongOperation(name, kind, condition, invokedNanos);

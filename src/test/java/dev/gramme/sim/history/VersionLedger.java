@@ -229,7 +229,7 @@ public final class VersionLedger {
         return duplicateDots;
     }
 
-    /** Reads the number from the idempotency key. Some mutants append a mark to it. */
+    /** Reads the number from the idempotency key. Some mutants append a suffix to it. */
     private static int writeNumber(Version version) {
         String name = version.content().idempotencyKey().text();
         int end = name.indexOf('#');

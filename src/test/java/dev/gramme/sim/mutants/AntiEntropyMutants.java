@@ -106,7 +106,7 @@ public final class AntiEntropyMutants {
         }
     }
 
-    /** A new owner takes its empty copy for intact, although no former owner is left. */
+    /** A new owner takes its empty replica for intact, although no former owner is left. */
     static final class InheritsNoLoss implements Tampering {
         @Override
         public IncompletePartitions incompletePartitions(NodeId self, IncompletePartitions incompletePartitions) {

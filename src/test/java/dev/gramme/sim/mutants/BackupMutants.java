@@ -18,7 +18,7 @@ import java.util.List;
 final class BackupMutants {
     private BackupMutants() {}
 
-    /** A backup is complete with one intact copy of each partition. */
+    /** A backup is complete with one intact replica of each partition. */
     static final class CountsMinority implements Tampering {
         @Override
         public boolean isComplete(PartitionRead read) {
@@ -26,7 +26,7 @@ final class BackupMutants {
         }
     }
 
-    /** A backup counts an owner that is being rebuilt, as one with an empty copy. */
+    /** A backup counts an owner that is being rebuilt, as one with an empty replica. */
     static final class CountsIncompleteCopies implements Tampering {
         @Override
         public BackupReply backupReply(BackupReply reply) {

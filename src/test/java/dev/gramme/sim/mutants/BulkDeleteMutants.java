@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
 final class BulkDeleteMutants {
     private BulkDeleteMutants() {}
 
-    /** Gives all records of a delete the same idempotency key. */
+    /** Gives all statuses of a delete the same idempotency key. */
     static final class NamesAllRecordsAlike implements Tampering {
         @Override
         public LocalClient deletes(LocalClient client) {

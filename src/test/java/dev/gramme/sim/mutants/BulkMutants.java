@@ -7,11 +7,11 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.cluster.Tampering;
 import java.util.List;
 
-/** Mutants that break the rules of bulk copies. */
+/** Mutants that break the rules of file transfers. */
 final class BulkMutants {
     private BulkMutants() {}
 
-    /** A copy replaces the writes that have arrived meanwhile. */
+    /** A transferred file replaces the writes that have arrived meanwhile. */
     static final class InstallsOnTop implements Tampering {
         @Override
         public boolean installsCopiesOnTop() {
@@ -19,7 +19,7 @@ final class BulkMutants {
         }
     }
 
-    /** A new owner relies on its copy, and does not fetch what that lacks or what its own writes hide. */
+    /** A new owner relies on the transferred file, and does not fetch what that lacks or what its own writes hide. */
     static final class SkipsComparison implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {

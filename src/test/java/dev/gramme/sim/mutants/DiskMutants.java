@@ -36,7 +36,7 @@ final class DiskMutants {
         }
     }
 
-    /** A node returns corrupt records as if they were intact. */
+    /** A node returns corrupt states as if they were intact. */
     record IgnoresChecksums() implements Tampering {
         @Override
         public boolean ignoresChecksums() {
@@ -62,7 +62,7 @@ final class DiskMutants {
         }
     }
 
-    /** A node that is asked about its copy of a partition gives another answer than the true one. */
+    /** A node that is asked about its replica of a partition gives another answer than the true one. */
     record Testifies(ReplicaStatus truth, ReplicaStatus answer) implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {

@@ -62,7 +62,7 @@ public final class RollbackMutants {
         }
     }
 
-    /** A witness keeps the marks of the others in memory only. */
+    /** A witness keeps the epochs of the others in memory only. */
     static final class ForgetsMarksOfOthers implements Tampering {
         @Override
         public SavedDiskEpochs epochs(SavedDiskEpochs saved) {
@@ -70,7 +70,7 @@ public final class RollbackMutants {
         }
     }
 
-    /** A node forgets its own marks, so that a crash looks like a rollback. */
+    /** A node forgets its own epochs, so that a crash looks like a rollback. */
     static final class ForgetsOwnMarks implements Tampering {
         @Override
         public SavedDiskEpochs epochs(SavedDiskEpochs saved) {
@@ -78,7 +78,7 @@ public final class RollbackMutants {
         }
     }
 
-    /** A node makes a mark when it starts, but none after writes. */
+    /** A node makes an epoch when it starts, but none after writes. */
     static final class MarksOnlyStarts implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
@@ -102,7 +102,7 @@ public final class RollbackMutants {
         }
     }
 
-    /** A witness tells a mark to one later run only, so a crash before the verdict erases the evidence. */
+    /** A witness tells an epoch to one later boot only, so a crash before the decision erases the evidence. */
     static final class TestifiesOnce implements Tampering {
         private final Map<Long, Long> nextRuns = new HashMap<>();
 

@@ -167,7 +167,7 @@ final class SiteMutants {
         }
     }
 
-    /** A node that is asked for the second copy of a local put confirms it, and stores nothing. */
+    /** A node that is asked for the second replica of a local put confirms it, and stores nothing. */
     static final class KeepsNoSecondCopy implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {

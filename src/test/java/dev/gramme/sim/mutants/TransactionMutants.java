@@ -152,7 +152,7 @@ public final class TransactionMutants {
         }
     }
 
-    /** A record expires before its releases are certain. */
+    /** A transaction's status expires before its releases are certain. */
     static final class ExpiresDecidedRecords extends OfCommands {
         @Override
         void put(LocalClient client, PutCommand command, BiConsumer<PutOutcome, Now> then) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Holds up the first forwarded copy of chosen writes, as a connection does that loses its packets for a while. */
+/** Holds up the first forwarded duplicate of chosen writes, as a connection does that loses its packets for a while. */
 public final class LateForwards {
     private final Timeline timeline;
     private final SortedMap<Bytes, Long> delayNanos = new TreeMap<>();
@@ -22,7 +22,7 @@ public final class LateForwards {
         delayNanos.put(idempotencyKey, nanos);
     }
 
-    /** Sends all copies that are still held up. */
+    /** Sends all duplicates that are still held up. */
     public void end() {
         delayNanos.clear();
         List.copyOf(held.keySet()).forEach(this::release);

@@ -52,8 +52,8 @@ public final class SimNetwork {
     }
 
     /**
-     * A message with all its copies. The transport calls a message undeliverable only if it was certainly not sent, so
-     * it can't be both delivered and returned.
+     * A message with all its duplicates. The transport calls a message undeliverable only if it was certainly not sent,
+     * so it can't be both delivered and returned.
      */
     private static final class Packet {
         final Bytes bytes;
@@ -72,7 +72,8 @@ public final class SimNetwork {
     private static final double SPLIT_NOTICE_SHARE = 0.1;
 
     /**
-     * Long enough that the cluster may have replaced, deleted and purged the data of a message before its copy arrives.
+     * Long enough that the cluster may have replaced, deleted and purged the data of a message before its duplicate
+     * arrives.
      */
     private static final long MIN_LATE_COPY_NANOS = 4 * Timeline.SECOND;
 
@@ -83,7 +84,7 @@ public final class SimNetwork {
     private final LateForwards lateForwards;
     private final SilentCoordinators silentCoordinators = new SilentCoordinators();
     private final Randomness random;
-    /** Draws late copies only, so that they do not shift the other random decisions. */
+    /** Draws late duplicates only, so that they do not shift the other random decisions. */
     private final Randomness lateCopyRandom;
 
     private final SortedMap<NodeId, Host> hosts = new TreeMap<>();
@@ -327,8 +328,8 @@ public final class SimNetwork {
     }
 
     /**
-     * Sends a late copy of a delivered message. An undelivered one gets none, because its sender may have been told
-     * that it failed.
+     * Sends a late duplicate of a delivered message. An undelivered one gets none, because its sender may have been
+     * told that it failed.
      */
     private void copyLate(NodeId from, NodeId to, String address, Packet packet) {
         if (conditions.lateCopyShare() > 0 && lateCopyRandom.chance(conditions.lateCopyShare())) {

@@ -291,7 +291,7 @@ final class BankRestoreSimulation {
                 .toList();
     }
 
-    /** Returns whether all records were accepted. */
+    /** Returns whether all states were accepted. */
     private boolean restore(List<Message.KeyState> backup, boolean isNoteDeleted) {
         List<Message.KeyState> records = plan(backup);
         boolean isForeign = target != source && dice.chance(0.5);

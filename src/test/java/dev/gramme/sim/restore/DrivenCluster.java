@@ -141,7 +141,7 @@ final class DrivenCluster {
         return backup;
     }
 
-    /** Returns the Merkle leaves of the owners that send them from an intact copy. */
+    /** Returns the Merkle leaves of the owners that send them from an intact replica. */
     List<long[]> leaves(int partition) {
         List<BackupReply> replies = new ArrayList<>();
         List<NodeId> owners = cluster.rings().settled().owners(partition);
@@ -159,7 +159,7 @@ final class DrivenCluster {
                 .toList();
     }
 
-    /** Returns the outcome once the record is restored, or certainly missing. */
+    /** Returns the outcome once the state is restored, or certainly missing. */
     RestoreOutcome restore(RestoreOptions options, Message.KeyState record) {
         return ask(
                 (process, answer) ->

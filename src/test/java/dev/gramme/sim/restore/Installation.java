@@ -205,7 +205,7 @@ final class Installation {
         pass(2_000);
     }
 
-    /** Checks that all nodes serve the bucket, under one id and without disputes. */
+    /** Checks that all nodes serve the bucket, under one id and without rejected peers. */
     void assertIsWhole(String bucket) {
         cluster.nodes()
                 .forEach(node ->

@@ -248,7 +248,7 @@ final class LossSimulation {
                         "a listing omits a lost key");
             }
             BackupReply backup = askOnce((node, answer) -> node.backUp(partition, BackupSection.STATES, null, answer));
-            // A joining owner's copy does not count for the settled ring.
+            // A joining owner's replica does not count for the settled ring.
             expect(
                     backup.status() != ReplicaStatus.OK
                             || backup.condition() == ReplicaCondition.RECEIVING

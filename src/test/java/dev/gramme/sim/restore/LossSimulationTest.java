@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All owners of a partition lose their copies. */
+/** All owners of a partition lose their replicas. */
 class LossSimulationTest {
     private static final long FIRST = Long.getLong("simulation.first", 1);
     private static final int SEEDS = Integer.getInteger("simulation.loss.seeds", 20);
@@ -52,7 +52,7 @@ class LossSimulationTest {
 
     @Test
     @Tag("slow")
-    void an_owner_that_overlooks_an_intact_copy_is_noticed() {
+    void an_owner_that_overlooks_an_intact_replica_is_noticed() {
         assertNoticed(mistaking(ReplicaStatus.OK, ReplicaStatus.INCOMPLETE), "stays lost");
     }
 

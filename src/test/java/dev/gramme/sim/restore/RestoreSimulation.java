@@ -252,7 +252,7 @@ final class RestoreSimulation {
         }
     }
 
-    /** Returns the records that the owners' Merkle leaves don't verify. The others must have the same versions. */
+    /** Returns the states that the owners' Merkle leaves don't verify. The others must have the same versions. */
     private List<Message.KeyState> unverified(RestorePlan plan, List<Message.KeyState> records) {
         int partitions = target.cluster.partitions();
         if (!UnverifiedLeaves.areComparable(plan, source.cluster.partitions(), partitions)) {

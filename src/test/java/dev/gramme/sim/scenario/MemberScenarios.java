@@ -61,7 +61,7 @@ public final class MemberScenarios {
                             Fault.LEAVE)
                     .with(Feature.DOCUMENTS, Feature.STRONG_KEYS));
 
-    /** Procedures of operators that take copies away, and sites that have a single one. */
+    /** Procedures of operators that take replicas away, and sites that have a single one. */
     private static final List<Scenario> FEWER_COPIES = List.of(
             Scenario.of("three nodes are drained in turn", Fault.DRAIN_IN_TURN)
                     .withNodes(3, 3)

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The rules against late copies must not refuse fresh writes, even if a key's memory is far shorter than the skew. */
+/**
+ * The rules against late duplicates must not refuse fresh writes, even if a key's memory is far shorter than the skew.
+ */
 @Tag("slow")
 class BusyKeyTest {
     private static final int WRITES = 1_000;

@@ -58,7 +58,7 @@ class HedgedForwardsTest {
 
     @ParameterizedTest
     @EnumSource
-    void the_losing_copy_neither_acts_again_nor_undoes_a_later_write(ConflictPolicy policy) {
+    void the_losing_duplicate_neither_acts_again_nor_undoes_a_later_write(ConflictPolicy policy) {
         for (Sickness sickness :
                 List.of(Sickness.STUTTERING, Sickness.STARVED, Sickness.SLOW_LINK, Sickness.SLOW_REPLIES)) {
             assertThat(wrongReads(policy, sickness, Tampering.NONE))

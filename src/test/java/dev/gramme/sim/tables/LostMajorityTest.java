@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The upkeep keeps reading a table's strong key, of whose three owners one is dead and one has lost its copy. */
+/** The upkeep keeps reading a table's strong key, of whose three owners one is dead and one has lost its replica. */
 class LostMajorityTest {
     private final SimCluster cluster = SimCluster.ofThree(new Randomness(1), Tampering.NONE);
     private final Key key = Key.of(Catalogue.AGREEMENTS, TableBuckets.prefix("writable"));

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * succeeds, and every key's value is the proxy's IP address.
  */
 final class FaultyProxy implements AutoCloseable {
-    private enum Fate {
+    private enum Treatment {
         SERVED,
         FORGOTTEN,
         RESET
@@ -38,7 +38,7 @@ final class FaultyProxy implements AutoCloseable {
     private final ServerSocket listener;
     private final @Nullable SSLContext tls;
     private final ExecutorService threads = Executors.newCachedThreadPool();
-    private final Map<Socket, Fate> connections = new ConcurrentHashMap<>();
+    private final Map<Socket, Treatment> connections = new ConcurrentHashMap<>();
     private final AtomicBoolean cutsNextAnswer = new AtomicBoolean();
     private volatile CountDownLatch gathering = new CountDownLatch(0);
     private volatile Framing framing = Framing.LENGTH;
@@ -66,8 +66,8 @@ final class FaultyProxy implements AutoCloseable {
 
     void inject(String fault, int millis) throws IOException {
         switch (fault) {
-            case "forget connections" -> connections.replaceAll((socket, fate) -> Fate.FORGOTTEN);
-            case "reset connections when used" -> connections.replaceAll((socket, fate) -> Fate.RESET);
+            case "forget connections" -> connections.replaceAll((socket, treatment) -> Treatment.FORGOTTEN);
+            case "reset connections when used" -> connections.replaceAll((socket, treatment) -> Treatment.RESET);
             case "close connections" -> closeConnections();
             case "delay answers" -> answerDelayMillis = millis;
             case "delay handshakes" -> handshakeDelayMillis = millis;
@@ -83,7 +83,7 @@ final class FaultyProxy implements AutoCloseable {
         try {
             while (true) {
                 Socket socket = listener.accept();
-                connections.put(socket, Fate.SERVED);
+                connections.put(socket, Treatment.SERVED);
                 threads.execute(() -> serve(socket));
             }
         } catch (IOException closed) {
@@ -97,11 +97,11 @@ final class FaultyProxy implements AutoCloseable {
             Socket socket = tls == null ? plain : tls.getSocketFactory().createSocket(plain, null, true);
             BufferedReader input = new BufferedReader(new InputStreamReader(socket.getInputStream(), ISO_8859_1));
             for (String request = readRequest(input); request != null; request = readRequest(input)) {
-                if (connections.get(plain) == Fate.RESET) {
+                if (connections.get(plain) == Treatment.RESET) {
                     plain.setSoLinger(true, 0);
                     return;
                 }
-                if (connections.get(plain) == Fate.SERVED) {
+                if (connections.get(plain) == Treatment.SERVED) {
                     answer(request, socket);
                 }
             }

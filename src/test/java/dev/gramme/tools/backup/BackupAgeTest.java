@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class BackupAgeTest {
     private static final String FIRST = "Sat, 19 Dec 2026 12:00:00 GMT";
-    private static final String MARK_PATH = "/v1/kv/gramme-restores/demo";
+    private static final String MARKER_PATH = "/v1/kv/gramme-restores/demo";
 
     @TempDir
     private Path directory;
@@ -91,7 +91,7 @@ class BackupAgeTest {
         second.close();
     }
 
-    /** Answers as a member of a cluster with one partition and one record, which both nodes own. */
+    /** Answers as a member of a cluster with one partition and one state, which both nodes own. */
     private Reply answer(FakeNode.Asked asked, String id, int index) {
         String path = asked.uri().replaceAll("[?].*", "");
         return switch (path) {
@@ -105,7 +105,7 @@ class BackupAgeTest {
                         + "}");
             case "/v1/restore" -> asked.uri().endsWith("check=true") ? checkReply : restoreReply;
             case "/v1/kv/b/k" -> keyReply;
-            case MARK_PATH, MARK_PATH + "%2C%20old" -> firstRestoreMark(asked);
+            case MARKER_PATH, MARKER_PATH + "%2C%20old" -> firstRestoreMarker(asked);
             default ->
                 index == 1 && !secondAnswers
                         ? Reply.problem(409, "partition-lacking", "")
@@ -117,7 +117,7 @@ class BackupAgeTest {
         };
     }
 
-    private Reply firstRestoreMark(FakeNode.Asked asked) {
+    private Reply firstRestoreMarker(FakeNode.Asked asked) {
         if (asked.method().equals("PUT")) {
             firstRestored = FIRST;
             return Reply.of(204, "");
@@ -177,7 +177,7 @@ class BackupAgeTest {
     }
 
     @Test
-    void a_reused_file_gets_the_fence_of_the_records_it_was_compared_with() throws IOException {
+    void a_reused_file_gets_the_fence_of_the_states_it_was_compared_with() throws IOException {
         BackupManifest.File before = backUp().files().get(0);
         fences[0] = 9;
         fences[1] = 9;

@@ -213,7 +213,7 @@ final class FakeBackupNode implements AutoCloseable {
             return Reply.json("{\"bucket\":\"b\"}");
         }
         if (uri.startsWith("/v1/kv/" + FirstRestoreMarker.BUCKET)) {
-            return restoreMark(asked);
+            return restoreMarker(asked);
         }
         if (uri.startsWith("/v1/kv/b?") || uri.equals("/v1/keys")) {
             return Reply.json("{\"keys\":[]}");
@@ -230,8 +230,8 @@ final class FakeBackupNode implements AutoCloseable {
         return isLast || catalogue == null ? Reply.bytes(page) : Reply.bytes(page, "Gramme-Next: " + (index + 1));
     }
 
-    /** Stores a mark, but answers every read as before the first restore. */
-    private Reply restoreMark(Asked asked) {
+    /** Stores a marker, but answers every read as before the first restore. */
+    private Reply restoreMarker(Asked asked) {
         if (!asked.method().equals("PUT")) {
             return Reply.problem(404, "not-found", "");
         }

@@ -103,7 +103,7 @@ class IncompleteBackupTest {
     }
 
     @Test
-    void an_older_manifest_keeps_its_verdict() throws IOException {
+    void an_older_manifest_keeps_its_decision() throws IOException {
         backUp(ExitStatus.OK);
         ObjectNode content = (ObjectNode) Json.tree(last().content());
         content.putArray("unanswered").add("n2").add("n3");
@@ -146,7 +146,7 @@ class IncompleteBackupTest {
     }
 
     @Test
-    void an_older_member_with_too_many_hints_is_named_as_lacking() throws IOException {
+    void an_older_member_with_too_many_hints_is_named_as_missing() throws IOException {
         hint(node(2), "x", "y");
         node(2).catalogue = null;
         assertThat(backUp(ExitStatus.OK).err()).contains("can't read the hints of n2");

@@ -103,7 +103,7 @@ class PartitionBackupTest {
     }
 
     @Test
-    void if_an_owner_fails_another_one_with_the_same_records_is_read() throws IOException {
+    void if_an_owner_fails_another_one_with_the_same_states_is_read() throws IOException {
         second.put("b");
         third.put("b");
         second.isIncomplete = true;
@@ -133,7 +133,7 @@ class PartitionBackupTest {
     }
 
     @Test
-    void if_the_only_owner_with_some_records_fails_the_backup_counts_as_older() throws IOException {
+    void if_the_only_owner_with_some_states_fails_the_backup_counts_as_older() throws IOException {
         second.put("b");
         second.isIncomplete = true;
         assertThat(backUp(new Semaphore(1)).file().records()).isEqualTo(1);
@@ -148,7 +148,7 @@ class PartitionBackupTest {
         }
         maxHintBytes = 1;
         assertThat(backUp(new Semaphore(1)).file().records()).isEqualTo(2);
-        assertThat(fence.value()).as("a member is lacking").isZero();
+        assertThat(fence.value()).as("a member is missing").isZero();
     }
 
     @Test

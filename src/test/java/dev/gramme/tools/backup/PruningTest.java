@@ -101,15 +101,15 @@ class PruningTest {
     }
 
     @Test
-    void a_reader_that_begins_at_the_last_moment_keeps_its_files_until_its_mark_expires() throws Exception {
+    void a_reader_that_begins_at_the_last_moment_keeps_its_files_until_its_marker_expires() throws Exception {
         Path path = backUp("b");
         StoredBackup oldest = oldest(path);
-        Path mark = path.resolve("reading-" + oldest.manifest().name() + "-0123456789abcdef");
+        Path marker = path.resolve("reading-" + oldest.manifest().name() + "-0123456789abcdef");
 
-        prune(path, () -> Files.writeString(mark, ""));
+        prune(path, () -> Files.writeString(marker, ""));
         assertThat(Archives.isSound(oldest)).isTrue();
 
-        Files.setLastModifiedTime(mark, FileTime.from(Instant.now().minus(ReaderMarker.LIFETIME.multipliedBy(2))));
+        Files.setLastModifiedTime(marker, FileTime.from(Instant.now().minus(ReaderMarker.LIFETIME.multipliedBy(2))));
         prune(path, () -> {});
         assertThat(Archives.isSound(oldest)).isFalse();
     }

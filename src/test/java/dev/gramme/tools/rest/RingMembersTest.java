@@ -148,7 +148,7 @@ class RingMembersTest {
     }
 
     @Test
-    void a_joining_member_whose_run_is_not_named_must_have_the_cluster_id() throws IOException {
+    void a_joining_member_whose_boot_id_is_not_named_must_have_the_cluster_id() throws IOException {
         FakeNode joining = node("a2", "shop");
         member("n1", "a1", given.url());
         member("n2", null, joining.url());

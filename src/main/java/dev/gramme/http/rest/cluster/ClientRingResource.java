@@ -96,7 +96,7 @@ public class ClientRingResource {
                 MeasuredOperation.CLUSTER,
                 http,
                 () -> new ClientRing.Run(
-                        runOf(node.id(), ring.view()), ring.cluster().clusterId()));
+                        bootIdOf(node.id(), ring.view()), ring.cluster().clusterId()));
     }
 
     private Known known() {
@@ -128,12 +128,16 @@ public class ClientRingResource {
                     boolean isSettled = view.topology().settled().members().containsKey(id);
                     boolean isUp = isSettled && state != null && state.ready() && view.mayAnswer(id);
                     return new ClientRing.Address(
-                            id.name(), url, runOf(id, view), isUp, view.sites().isNear(id));
+                            id.name(),
+                            url,
+                            bootIdOf(id, view),
+                            isUp,
+                            view.sites().isNear(id));
                 })
                 .toList();
     }
 
-    static String runOf(NodeId id, ClusterView view) {
+    static String bootIdOf(NodeId id, ClusterView view) {
         return Long.toHexString(view.bootId(id));
     }
 

@@ -62,7 +62,7 @@ public class ProbesResource {
                         member.id().name(),
                         member.bridge(),
                         scheme + member.http(),
-                        ClientRingResource.runOf(member.id(), view),
+                        ClientRingResource.bootIdOf(member.id(), view),
                         supportsProbes(member.id()),
                         answers.getOrDefault(member.id(), Optional.empty()).orElse(null)))
                 .toList());

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * An empty file for each data file that was found damaged. The command that finds the damage leaves the mark, and later
- * backups do not build on that file. Thread-safe.
+ * An empty file for each data file that was found damaged. The command that finds the damage leaves the marker, and
+ * later backups do not build on that file. Thread-safe.
  */
 public final class DamageMarkers {
     private static final String FOLDER = "damaged/";
@@ -46,7 +46,7 @@ public final class DamageMarkers {
         }
     }
 
-    /** Removes the mark of a file that is gone, or was repaired. */
+    /** Removes the marker of a file that is gone, or was repaired. */
     public void remove(String file) {
         try {
             if (files.remove(file)) {

@@ -51,7 +51,7 @@ public final class BackupSource {
     /** The combined fences of all pages, for each partition. */
     private final Map<Integer, PageFences> fences = new ConcurrentHashMap<>();
 
-    /** The worst state of the copy in any answer, for each partition. */
+    /** The worst state of the replica in any answer, for each partition. */
     private final Map<Integer, ReplicaCondition> conditions = new ConcurrentHashMap<>();
 
     private final RecentRoots recentRoots;
@@ -257,7 +257,7 @@ public final class BackupSource {
                 answer.header("Gramme-Next"));
     }
 
-    /** Returns the worst state that the node has reported for its copy since {@link #beginAttempt}. */
+    /** Returns the worst state that the node has reported for its replica since {@link #beginAttempt}. */
     public ReplicaCondition condition(int partition) {
         return conditions.getOrDefault(partition, ReplicaCondition.INTACT);
     }

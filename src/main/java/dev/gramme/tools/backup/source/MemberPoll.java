@@ -32,12 +32,12 @@ public record MemberPoll(Map<String, BackupOverview> answers) {
 
     /** The members that all others find down. Behind a single broken link, a member is not dead. */
     public SortedSet<String> dead() {
-        List<List<String>> verdicts = answers.values().stream()
+        List<List<String>> reports = answers.values().stream()
                 .flatMap(member -> Stream.ofNullable(member.down()))
                 .toList();
         SortedSet<String> dead = new TreeSet<>();
-        verdicts.forEach(dead::addAll);
-        verdicts.forEach(dead::retainAll);
+        reports.forEach(dead::addAll);
+        reports.forEach(dead::retainAll);
         answers.values().forEach(member -> dead.remove(member.node()));
         return dead;
     }

@@ -233,7 +233,7 @@ class StrongBucketTest {
     }
 
     @Test
-    void a_refused_request_stays_refused_when_a_late_copy_finds_its_condition_true() {
+    void a_refused_request_stays_refused_when_a_late_duplicate_finds_its_condition_true() {
         put(first, "1");
         assertEquals(
                 412,

@@ -8,16 +8,16 @@ import java.util.SplittableRandom;
 
 /** A table with a TTL. Each item must be there until it expires, and must be deleted soon afterwards. */
 final class Events implements Churn {
-    /** Unlike a session, an event is small enough to be stored within the sorted runs. */
+    /** Unlike a session, an event is small enough to be stored within the SSTables. */
     static final int VALUE_BYTES = 8 << 10;
 
     /** An item may outlast its expiry by a turnover and this much, because failure detection is not shortened. */
     private static final int GRACE_SECONDS = 60;
 
-    private final PatientClient client;
+    private final SoakClient client;
     private final Plan plan;
 
-    Events(PatientClient client, Plan plan) {
+    Events(SoakClient client, Plan plan) {
         this.client = client;
         this.plan = plan;
     }

@@ -26,7 +26,7 @@ final class Jobs implements Churn {
             {"TableName":"jobs", "IndexName":"by_phase",
              "KeyConditionExpression":"phase = :v", "ExpressionAttributeValues":{":v":{"S":"open"}}}""";
 
-    private final PatientClient client;
+    private final SoakClient client;
     private final Plan plan;
 
     /** The jobs that may exist: from before their put until their delete is acknowledged. */
@@ -36,7 +36,7 @@ final class Jobs implements Churn {
 
     private int nextJob;
 
-    Jobs(PatientClient client, Plan plan) {
+    Jobs(SoakClient client, Plan plan) {
         this.client = client;
         this.plan = plan;
     }
@@ -99,7 +99,7 @@ final class Jobs implements Churn {
         assertThat(query(ALL_JOBS, Integer.MAX_VALUE)).as("all jobs").isEqualTo(List.copyOf(stored));
         Awaitility.await("the index has the open jobs")
                 .pollInterval(Duration.ofSeconds(1))
-                .atMost(PatientClient.TIMEOUT)
+                .atMost(SoakClient.TIMEOUT)
                 .untilAsserted(
                         () -> assertThat(query(OPEN_JOBS, Integer.MAX_VALUE)).isEqualTo(List.copyOf(open)));
     }

@@ -14,12 +14,12 @@ import java.util.Map;
 /** Measures the nodes through the file system and Linux's {@code /proc}, so a node need not answer. */
 final class Sampler {
     private final List<TestNode> nodes;
-    private final PatientClient client;
+    private final SoakClient client;
     private final Map<Long, Duration> cpuByProcess = new HashMap<>();
     private long lastServed;
     private double lastSeconds;
 
-    Sampler(List<TestNode> nodes, PatientClient client) {
+    Sampler(List<TestNode> nodes, SoakClient client) {
         this.nodes = nodes;
         this.client = client;
         this.lastServed = client.served();

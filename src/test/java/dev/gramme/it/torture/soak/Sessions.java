@@ -11,10 +11,10 @@ final class Sessions implements Churn {
     /** Large, so that even at a low rate the data outweighs the commit log. */
     static final int VALUE_BYTES = 192 << 10;
 
-    private final PatientClient client;
+    private final SoakClient client;
     private final Plan plan;
 
-    Sessions(PatientClient client, Plan plan) {
+    Sessions(SoakClient client, Plan plan) {
         this.client = client;
         this.plan = plan;
     }

@@ -41,7 +41,7 @@ class Soak {
                 .withFailMessage("the soak test needs Linux")
                 .exists();
         try (TestCluster cluster = start()) {
-            PatientClient client = new PatientClient(cluster.nodes());
+            SoakClient client = new SoakClient(cluster.nodes());
             try {
                 run(cluster, client);
             } catch (RuntimeException | AssertionError e) {
@@ -73,7 +73,7 @@ class Soak {
                 Program.withMemory(Plan.MEMORY_BYTES), directory, id -> Place.onLoopback(), Plan.NODES, flags);
     }
 
-    private void run(TestCluster cluster, PatientClient client) throws InterruptedException {
+    private void run(TestCluster cluster, SoakClient client) throws InterruptedException {
         Jobs jobs = new Jobs(client, plan);
         List<Churn> workloads = List.of(new Sessions(client, plan), jobs, new Events(client, plan));
         workloads.forEach(Churn::create);
@@ -106,7 +106,7 @@ class Soak {
     }
 
     /** Rewrites the files after each sample, so that an aborted run leaves them too. */
-    private void save(Sample sample, PatientClient client) {
+    private void save(Sample sample, SoakClient client) {
         samples.add(sample);
         Figures.write(
                 "soak.csv", samples.stream().map(Sample::csv).collect(Collectors.joining("", Sample.CSV_HEADER, "")));
@@ -144,7 +144,7 @@ class Soak {
                 plan.dataBytes() / 1e6);
     }
 
-    private String totals(PatientClient client) {
+    private String totals(SoakClient client) {
         return client.served() + " requests, " + client.retries() + " retries, " + violations.count() + " violations";
     }
 }

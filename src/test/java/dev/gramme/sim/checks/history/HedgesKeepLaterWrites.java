@@ -11,14 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Checks that no copy of a hedged write replaces or outranks a write that began after it was acknowledged, and that
- * none makes a version once its key has forgotten it. Unlike {@link RetriesKeepLaterWrites}, this holds at every node
- * and however busy the key is.
+ * Checks that no duplicate of a hedged write replaces or outranks a write that began after it was acknowledged, and
+ * that none makes a version once its key has forgotten it. Unlike {@link RetriesKeepLaterWrites}, this holds at every
+ * node and however busy the key is.
  */
 public final class HedgesKeepLaterWrites implements Checker {
     public static final String CLIENT = "hedger";
 
-    /** The client can't make more writes before the deadline of a copy, whatever the key remembers. */
+    /** The client can't make more writes before the deadline of a duplicate, whatever the key remembers. */
     private static final int WRITES_WITHIN_DEADLINE = 32;
 
     @Override
@@ -56,7 +56,7 @@ public final class HedgesKeepLaterWrites implements Checker {
         return found;
     }
 
-    /** An actor has lost nothing, so it either recognises a copy or knows that it may have forgotten the write. */
+    /** An actor has lost nothing, so it either recognises a duplicate or knows that it may have forgotten the write. */
     private static boolean isSecondOfItsActor(VersionLedger.KnownVersion copy, History history) {
         return !Bucket.isLastWriteWins(copy.key())
                 && history.ledger().ofWrite(copy.write()).stream()

@@ -13,7 +13,8 @@ import java.util.List;
 
 /**
  * Checks last-write-wins buckets: a write that ended before an acknowledged one began never appears in its place. This
- * also holds if the later write is a delete or has expired, and if a delayed copy of the earlier one arrives after it.
+ * also holds if the later write is a delete or has expired, and if a delayed duplicate of the earlier one arrives after
+ * it.
  *
  * <p>Two writes may change places only if they are closer than the nodes' times were apart at that moment.
  */

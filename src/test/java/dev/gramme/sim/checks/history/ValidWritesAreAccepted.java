@@ -31,7 +31,7 @@ public final class ValidWritesAreAccepted implements Checker {
 
     private static boolean isWrong(Failure failure, Write write, History history) {
         return switch (failure) {
-            // ReachableQuorumsSucceed checks that only hedged copies are called late.
+            // ReachableQuorumsSucceed checks that only hedged duplicates are called late.
             case LATE_ATTEMPT -> false;
             // Blind writes pile up while reads fail. A few sides of a network partition then exceed the limit together.
             case TOO_MANY_SIBLINGS ->

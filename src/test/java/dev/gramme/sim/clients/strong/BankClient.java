@@ -151,7 +151,7 @@ public final class BankClient {
         return new Preconditions(true, new Preconditions.Tags(false, List.of(dot)), null);
     }
 
-    /** The record of a transaction that is never repeated expires soon, and may be purged. */
+    /** The status of a transaction that is never repeated expires soon, and may be purged. */
     private Transaction transaction(List<Transaction.Operation> operations, boolean mayRepeat) {
         Bytes name = Bytes.utf8("t" + ++names);
         return new Transaction(name, name, operations, TIMEOUT_MILLIS, mayRepeat ? DAY_MILLIS : 1_000);
@@ -333,7 +333,7 @@ public final class BankClient {
             for (int from = 0; from < receipts.size(); from += atOnce) {
                 readAtLast(receipts.subList(from, Math.min(receipts.size(), from + atOnce)));
             }
-            // Late copies of these commands must not disturb the checks that follow.
+            // Late duplicates of these commands must not disturb the checks that follow.
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
             NoLockIsLeft.await(cluster).forEach(history::report);
         }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A write to a strong key as the Java client makes it. {@link Attempts} picks the nodes and the pauses, and the history
- * learns only its final verdict, so the checkers find a write that it reports as failed but that takes effect.
+ * learns only its final outcome, so the checkers find a write that it reports as failed but that takes effect.
  *
  * @param serving the nodes that take connections now
  */

@@ -267,7 +267,7 @@ public final class StrongClient {
         }
     }
 
-    /** Sends a first copy that is held up and never answered, and returns the command of the further ones. */
+    /** Sends a first duplicate that is held up and never answered, and returns the command of the further ones. */
     private PutCommand hedged(PutCommand command, Attempts attempts) {
         WriteDates dates = HedgedWrite.datesIn(cluster);
         Supplier<PutCommand> copies = () ->

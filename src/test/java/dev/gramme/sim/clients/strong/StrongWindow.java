@@ -34,7 +34,7 @@ final class StrongWindow {
                 : usualNanos;
     }
 
-    /** Draws whether the write's first forwarded copy is late. Its name must be its idempotency key. */
+    /** Draws whether the write's first forwarded duplicate is late. Its name must be its idempotency key. */
     void begin(StrongOperation write) {
         if (isShort && random.chance(LATE_SHARE)) {
             long memoryNanos = cluster.limits().retryWindow().strongSeconds() * Timeline.SECOND;

@@ -25,7 +25,8 @@ import java.util.function.Consumer;
 
 /**
  * Carries the commands of transactions from a process to itself. Now and then it holds one back, and loses the
- * node's heartbeats until the owners have given up on it, or sends a late copy. Faults do that too, but too rarely.
+ * node's heartbeats until the owners have given up on it, or sends a late duplicate. Faults do that too, but too
+ * rarely.
  */
 public final class UnreliableClient implements LocalClient, Transactions.Node {
     private static final double STALLED_SHARE = 0.003;

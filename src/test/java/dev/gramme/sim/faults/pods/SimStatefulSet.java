@@ -49,7 +49,7 @@ public final class SimStatefulSet {
     private final Set<NodeId> evicted = new TreeSet<>();
     private final Map<NodeId, Integer> toldSizes = new TreeMap<>();
     private final Map<NodeId, String> newZones = new TreeMap<>();
-    /** The pods whose follower has had no objection to their readiness, at any time since they started. */
+    /** The pods whose follower has not rejected their readiness, at any time since they started. */
     private final Set<NodeId> mayBeReady = new TreeSet<>();
 
     private long outageEndNanos;

@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Sends requests to the running nodes in turn, and retries each one until it is served. Thread-safe. */
-final class PatientClient {
+final class SoakClient {
     static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private static final int MAX_IN_FLIGHT = 16;
@@ -30,7 +30,7 @@ final class PatientClient {
     private final LongAdder served = new LongAdder();
     private final LongAdder retries = new LongAdder();
 
-    PatientClient(List<TestNode> nodes) {
+    SoakClient(List<TestNode> nodes) {
         this.nodes = nodes;
     }
 
