@@ -9,7 +9,7 @@ import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.sim.changes.EmptiedBucket;
 import dev.gramme.sim.changes.MissedBuckets;
 import dev.gramme.sim.changes.MissedBucketsKeepPromises;
-import dev.gramme.sim.changes.OnlyStrayWritesAreSaved;
+import dev.gramme.sim.changes.OnlyUnorderedWritesAreSaved;
 import dev.gramme.sim.changes.StreamedBucket;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.ClusterConverges;
@@ -157,7 +157,7 @@ public final class Simulation {
         faultInjector.disturbMessages();
         cluster.statefulSet().ifPresent(SimStatefulSet::runInterruptions);
         Optional<MissedBucketsKeepPromises> missedBuckets = MissedBuckets.run(cluster);
-        Optional<OnlyStrayWritesAreSaved> strayWrites = EmptiedBucket.begin(cluster);
+        Optional<OnlyUnorderedWritesAreSaved> unorderedWrites = EmptiedBucket.begin(cluster);
         traffic.beginRecreatingTables();
         faultInjector.begin();
         SteadyClient.begin(cluster);
@@ -180,7 +180,7 @@ public final class Simulation {
         traffic.awaitBackgroundWork();
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());
         streamed.forEach(bucket -> report(StreamsShowEveryChange.class, bucket.check()));
-        strayWrites.ifPresent(checker -> report(OnlyStrayWritesAreSaved.class, checker.check()));
+        unorderedWrites.ifPresent(checker -> report(OnlyUnorderedWritesAreSaved.class, checker.check()));
 
         missedBuckets.ifPresent(checker -> report(MissedBucketsKeepPromises.class, checker.check()));
         traffic.checkFeatures();

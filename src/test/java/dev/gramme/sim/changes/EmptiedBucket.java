@@ -40,7 +40,7 @@ public final class EmptiedBucket {
 
     private final SimCluster cluster;
     private final Randomness random;
-    private final OnlyStrayWritesAreSaved checker;
+    private final OnlyUnorderedWritesAreSaved checker;
     private final SimNode absent;
     private final Map<Key, PutOutcome.Written> values = new TreeMap<>();
     private boolean isStrong;
@@ -49,12 +49,12 @@ public final class EmptiedBucket {
     private EmptiedBucket(SimCluster cluster) {
         this.cluster = cluster;
         this.random = cluster.random().fork("emptied bucket");
-        this.checker = new OnlyStrayWritesAreSaved(cluster);
+        this.checker = new OnlyUnorderedWritesAreSaved(cluster);
         this.absent = random.pick(cluster.nodes());
     }
 
     /** Does nothing unless the scenario has {@link Feature#EMPTIED_BUCKET}. */
-    public static Optional<OnlyStrayWritesAreSaved> begin(SimCluster cluster) {
+    public static Optional<OnlyUnorderedWritesAreSaved> begin(SimCluster cluster) {
         if (!cluster.scenario().has(Feature.EMPTIED_BUCKET)) {
             return Optional.empty();
         }

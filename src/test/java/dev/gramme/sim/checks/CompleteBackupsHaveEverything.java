@@ -117,8 +117,8 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
             checkWrites(backup, writes, saved);
             VersionSet found = restored.state(key);
             // Of a strong key's unordered writes, a restore keeps one.
-            boolean isStray = found.register() != null && !Register.isProposed(saved);
-            if (!isStray && !lastingValues(found).equals(lastingValues(saved))) {
+            boolean isUnordered = found.register() != null && !Register.isProposed(saved);
+            if (!isUnordered && !lastingValues(found).equals(lastingValues(saved))) {
                 addFinding(backup, "restores " + key + " as " + lastingValues(found) + ", but has " + saved);
             }
         });

@@ -7,7 +7,7 @@ import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.reads.DiskRead;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.sim.disk.SimBulkStore;
+import dev.gramme.sim.disk.SimFileTransferStore;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import java.util.LinkedHashSet;
@@ -25,7 +25,7 @@ final class SlowReads {
     private final NodeProcess process;
     private final Randomness random;
     private final int capacity;
-    private final SimBulkStore bulk;
+    private final SimFileTransferStore bulk;
     private final SequencedSet<Key> cached = new LinkedHashSet<>();
     private Runnable keepLastFetched = () -> {};
     private long hungUntilNanos;
@@ -35,14 +35,14 @@ final class SlowReads {
         this.process = process;
         this.random = node.cluster().random().fork("reads of " + node.id() + " in run " + bootId);
         this.capacity = random.pick(List.of(1, 4, 16));
-        this.bulk = new SimBulkStore(node, random.fork("bulk copies"));
+        this.bulk = new SimFileTransferStore(node, random.fork("bulk copies"));
     }
 
     void hang(long nanos) {
         hungUntilNanos = node.cluster().timeline().nowNanos() + nanos;
     }
 
-    SimBulkStore bulk() {
+    SimFileTransferStore bulk() {
         return bulk;
     }
 

@@ -96,8 +96,8 @@ public final class StrongOperation {
         showsOldValue = true;
     }
 
-    public void firstResult(FirstResult fate) {
-        firstResult = fate;
+    public void firstResult(FirstResult result) {
+        firstResult = result;
     }
 
     public @Nullable FirstResult firstResult() {

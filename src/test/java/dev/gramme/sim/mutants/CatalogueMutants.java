@@ -107,7 +107,7 @@ final class CatalogueMutants {
     }
 
     /** A node drops a plain write that meets an agreed value. */
-    static final class DropsStrayWrites implements Tampering {
+    static final class DropsUnorderedWrites implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
@@ -115,7 +115,7 @@ final class CatalogueMutants {
                             ? new DataEffect.Persist(
                                     write.writeId(),
                                     write.mutations().stream()
-                                            .map(DropsStrayWrites::withoutCopy)
+                                            .map(DropsUnorderedWrites::withoutCopy)
                                             .toList())
                             : effect)
                     .toList();

@@ -441,12 +441,13 @@ enum Mutant {
             RollbackMutants.CountsBeforeCheck::new),
     SKIPS_REBUILD_AFTER_ROLLBACK(
             "a snapshot restored twice", RollbacksAreNoticed.class, RollbackMutants.SkipsRebuild::new),
-    FORGETS_MARKS_OF_OTHERS(
-            "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.ForgetsMarksOfOthers::new),
-    FORGETS_OWN_MARKS(
-            "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.ForgetsOwnMarks::new),
+    FORGETS_EPOCHS_OF_OTHERS(
+            "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.ForgetsEpochsOfOthers::new),
+    FORGETS_OWN_EPOCHS(
+            "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.ForgetsOwnEpochs::new),
     TESTIFIES_ONCE("a snapshot restored twice", RollbacksAreNoticed.class, RollbackMutants.TestifiesOnce::new),
-    MARKS_ONLY_STARTS("a snapshot restored twice", RollbacksAreNoticed.class, RollbackMutants.MarksOnlyStarts::new),
+    MAKES_EPOCHS_ONLY_AT_STARTS(
+            "a snapshot restored twice", RollbacksAreNoticed.class, RollbackMutants.MakesEpochsOnlyAtStarts::new),
     IGNORES_LATE_WITNESSES(
             "a snapshot with a late witness", RollbacksAreNoticed.class, RollbackMutants.IgnoresLateWitnesses::new),
     RESUMES_ACTOR_AT_ONCE("an image restored twice", DotsAreUnique.class, RollbackMutants.ResumesActorAtOnce::new),
@@ -462,8 +463,8 @@ enum Mutant {
             "three pods are evicted", AcknowledgedWritesSurvive.class, MemberMutants.ReadyWithoutData::new),
     POD_STOPS_BEFORE_HANDOFF(
             "pods are scaled by a flaky API", PodsFollowTheirSize.class, PodMutants.StopsBeforeHandoff::new),
-    DROPS_STRAY_WRITES(
-            "a member misses new buckets", MissedBucketsKeepPromises.class, CatalogueMutants.DropsStrayWrites::new),
+    DROPS_UNORDERED_WRITES(
+            "a member misses new buckets", MissedBucketsKeepPromises.class, CatalogueMutants.DropsUnorderedWrites::new),
     POD_KEEPS_UNWANTED_JOINS("scaling is interrupted", PodsFollowTheirSize.class, PodMutants.KeepsUnwantedJoins::new),
     POD_SHRINKS_WITHOUT_SIZE(
             "pods are scaled by a flaky API", PodsFollowTheirSize.class, PodMutants.ShrinksWithoutSize::new),
@@ -482,11 +483,11 @@ enum Mutant {
     INSTALLS_COPIES_ON_TOP(
             "one replica while nodes join and leave + SLOW_READS",
             WritesStayReadable.class,
-            BulkMutants.InstallsOnTop::new),
+            FileTransferMutants.InstallsOnTop::new),
     SKIPS_COMPARISON_AFTER_COPY(
             "one replica while nodes join and leave + SLOW_READS",
             WritesStayReadable.class,
-            BulkMutants.SkipsComparison::new),
+            FileTransferMutants.SkipsComparison::new),
     CACHES_OVERTAKEN_READS(
             "strong keys while nodes join and leave + SLOW_READS",
             CachedStatesAreCurrent.class,

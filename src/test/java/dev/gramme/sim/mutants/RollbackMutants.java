@@ -63,7 +63,7 @@ public final class RollbackMutants {
     }
 
     /** A witness keeps the epochs of the others in memory only. */
-    static final class ForgetsMarksOfOthers implements Tampering {
+    static final class ForgetsEpochsOfOthers implements Tampering {
         @Override
         public SavedDiskEpochs epochs(SavedDiskEpochs saved) {
             return new SavedDiskEpochs(saved.own(), new TreeMap<>(), new TreeMap<>());
@@ -71,7 +71,7 @@ public final class RollbackMutants {
     }
 
     /** A node forgets its own epochs, so that a crash looks like a rollback. */
-    static final class ForgetsOwnMarks implements Tampering {
+    static final class ForgetsOwnEpochs implements Tampering {
         @Override
         public SavedDiskEpochs epochs(SavedDiskEpochs saved) {
             return new SavedDiskEpochs(List.of(), saved.ofMembers(), saved.formats());
@@ -79,7 +79,7 @@ public final class RollbackMutants {
     }
 
     /** A node makes an epoch when it starts, but none after writes. */
-    static final class MarksOnlyStarts implements Tampering {
+    static final class MakesEpochsOnlyAtStarts implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {
             return event instanceof ControlEvent.LogAdvanced ? new ControlEvent.Tick() : event;

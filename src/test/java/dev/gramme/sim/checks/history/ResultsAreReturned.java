@@ -15,14 +15,14 @@ public final class ResultsAreReturned implements Checker {
         List<String> violations = new ArrayList<>();
         history.strongOperations().forEach((key, operations) -> {
             for (StrongOperation write : operations) {
-                FirstResult fate = write.firstResult();
-                Excuse excuse = switch (fate) {
+                FirstResult result = write.firstResult();
+                Excuse excuse = switch (result) {
                     case LOST_WITH_PROPOSER -> Excuse.RESULT_LOST_WITH_PROPOSER;
                     case LOST_IN_CLOCK_JUMP -> Excuse.MOST_CLOCKS_WRONG;
                     case RETURNED, LOST -> null;
                     case null -> null;
                 };
-                if (fate != null && history.tally().judges(getClass(), excuse) && fate == FirstResult.LOST) {
+                if (result != null && history.tally().judges(getClass(), excuse) && result == FirstResult.LOST) {
                     violations.add(key + ": the result is lost of " + write);
                 }
             }

@@ -22,12 +22,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** File transfers between simulated disks, with one key in each piece. Every partition with a key counts as large. */
-public final class SimBulkStore implements FileTransferStore {
+public final class SimFileTransferStore implements FileTransferStore {
     private final SimNode node;
     private final Randomness random;
     private final Set<Integer> installing = new HashSet<>();
 
-    public SimBulkStore(SimNode node, Randomness random) {
+    public SimFileTransferStore(SimNode node, Randomness random) {
         this.node = node;
         this.random = random;
     }

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * No value that a majority had deleted before its bucket became strong reaches the lost-and-found bucket. Each
  * acknowledged unordered write does, unless its key still has it.
  */
-public final class OnlyStrayWritesAreSaved {
+public final class OnlyUnorderedWritesAreSaved {
     /** A value, with the times of the request that has written or deleted it. */
     private record Acknowledged(Key key, Dot value, long beganNanos, long answeredNanos) {}
 
     private final SimCluster cluster;
     private final List<Acknowledged> deletes = new ArrayList<>();
-    private final List<Acknowledged> strays = new ArrayList<>();
+    private final List<Acknowledged> unorderedWrites = new ArrayList<>();
 
-    OnlyStrayWritesAreSaved(SimCluster cluster) {
+    OnlyUnorderedWritesAreSaved(SimCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -31,7 +31,8 @@ public final class OnlyStrayWritesAreSaved {
     }
 
     void writtenAlone(Key key, Dot value, long beganNanos) {
-        strays.add(new Acknowledged(key, value, beganNanos, cluster.timeline().nowNanos()));
+        unorderedWrites.add(
+                new Acknowledged(key, value, beganNanos, cluster.timeline().nowNanos()));
     }
 
     /** Call it when the cluster has converged. */
@@ -45,11 +46,11 @@ public final class OnlyStrayWritesAreSaved {
                 findings.add("a deleted value is in " + UnorderedWrites.BUCKET + ": " + delete);
             }
         }
-        for (Acknowledged stray : strays) {
-            boolean isKept = cluster.mergedState(stray.key).values().stream()
-                    .anyMatch(value -> value.dot().equals(stray.value));
-            if (isBroken(isKept || isSaved(stray), excuseForLoss(stray, 1))) {
-                findings.add("a stray write is neither kept nor saved: " + stray);
+        for (Acknowledged write : unorderedWrites) {
+            boolean isKept = cluster.mergedState(write.key).values().stream()
+                    .anyMatch(value -> value.dot().equals(write.value));
+            if (isBroken(isKept || isSaved(write), excuseForLoss(write, 1))) {
+                findings.add("an unordered write is neither kept nor saved: " + write);
             }
         }
         return findings;

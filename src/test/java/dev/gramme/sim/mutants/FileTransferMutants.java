@@ -8,8 +8,8 @@ import dev.gramme.sim.cluster.Tampering;
 import java.util.List;
 
 /** Mutants that break the rules of file transfers. */
-final class BulkMutants {
-    private BulkMutants() {}
+final class FileTransferMutants {
+    private FileTransferMutants() {}
 
     /** A transferred file replaces the writes that have arrived meanwhile. */
     static final class InstallsOnTop implements Tampering {
