@@ -152,7 +152,7 @@ public final class Client {
      */
     private static Permission needed(Permission permission, @Nullable String bucket) {
         return permission == Permission.WRITE
-                        && BackgroundDeletes.RECORDS.bucket().equals(bucket)
+                        && BackgroundDeletes.STATUSES.bucket().equals(bucket)
                 ? Permission.ADMIN
                 : permission;
     }

@@ -80,8 +80,10 @@ class FileTransferTest {
 
     private FileTransferStore.Incoming fetch(
             FileTransferStore.Filter keeps, UnaryOperator<FileTransferStore.Piece> onTheWay) {
-        FileTransferStore.Outgoing outgoing = source.storage.store().bulk().send(0);
-        FileTransferStore.Incoming incoming = receiver.storage.store().bulk().receive(0);
+        FileTransferStore.Outgoing outgoing =
+                source.storage.store().fileTransfers().send(0);
+        FileTransferStore.Incoming incoming =
+                receiver.storage.store().fileTransfers().receive(0);
         Bytes position = Bytes.EMPTY;
         do {
             FileTransferStore.Piece piece = outgoing.read(position, PIECE_BYTES);
@@ -329,7 +331,8 @@ class FileTransferTest {
                         .lastIndexOf(new String(value, StandardCharsets.ISO_8859_1))] ^= 1;
         Files.write(source.file(), file);
 
-        FileTransferStore.Outgoing outgoing = source.storage.store().bulk().send(0);
+        FileTransferStore.Outgoing outgoing =
+                source.storage.store().fileTransfers().send(0);
 
         assertThrows(UnreadableException.class, () -> outgoing.read(Bytes.EMPTY, Integer.MAX_VALUE));
     }

@@ -231,7 +231,7 @@ public class AccessFilter {
     private static boolean isDeleteRecord(@Nullable Need need, @Nullable KeyPath keyPath) {
         return need == Need.WRITE
                 && keyPath != null
-                && BackgroundDeletes.RECORDS.bucket().equals(keyPath.bucket());
+                && BackgroundDeletes.STATUSES.bucket().equals(keyPath.bucket());
     }
 
     /**

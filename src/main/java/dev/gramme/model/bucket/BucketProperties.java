@@ -101,7 +101,7 @@ public record BucketProperties(
 
     /**
      * Returns the default R and W. It depends on N and not on the number of members, so a ring that has shrunk to one
-     * member does not acknowledge a single copy.
+     * member does not acknowledge a single replica.
      */
     public static int defaultQuorum(int replicas) {
         return Math.min(2, replicas);

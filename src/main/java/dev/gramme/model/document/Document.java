@@ -64,10 +64,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      * Returns the document with all changes of both. A part stays unless one of the two has seen it and no longer has
      * it (Bieniusa et al. 2012, "An optimized conflict-free replicated set").
      *
-     * <p>Two corrections follow. If two nodes have applied the same retried change, only one copy of its results stays
-     * ({@link RepeatedParts}). And an {@link UninformedWrite} is applied again, unless both documents already knew
-     * everything that its client had read. {@link LateDuplicates} and {@link LateSettlement} take over the changes that
-     * have left the log. See {@code docs/internals/merging-documents.md} for their order.
+     * <p>Two corrections follow. If two nodes have applied the same retried change, only one duplicate of its results
+     * stays ({@link RepeatedParts}). And an {@link UninformedWrite} is applied again, unless both documents already
+     * knew everything that its client had read. {@link LateDuplicates} and {@link LateSettlement} take over the changes
+     * that have left the log. See {@code docs/internals/merging-documents.md} for their order.
      */
     Document merge(Document other, ResentChanges resent) {
         if (other.context.isEmpty() || equals(other)) {
@@ -88,7 +88,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         List<RecentChanges.Group> unsettled = unsettledIn(all, other);
         LateDuplicates late = LateDuplicates.of(resent, all, this, other);
         if (unsettled.isEmpty()) {
-            // The usual case: no PUT needs settling. Copies that both documents know were joined by earlier merges.
+            // The usual case: no PUT needs settling. Duplicates that both documents know were joined by earlier merges.
             return late.joined(merged.withoutDuplicates(late.others(changes.repeatedIn(all, other.changes))));
         }
         List<List<Dot>> repeated = all.repeated();
@@ -97,7 +97,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         for (RecentChanges.Group write : unsettled) {
             merged = new UninformedWrite(merged, write, duplicates).settled();
         }
-        // Settling writes parts again and can bring back duplicates, so join the copies once more.
+        // Settling writes parts again and can bring back duplicates, so join them once more.
         return late.joined(merged.withoutDuplicates(late.others(repeated)));
     }
 
@@ -309,7 +309,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         if (!isWhole) {
             return edited(changed, asItIs(), isInformed).done(known, recent);
         }
-        // The client may have read only one copy of a repeated change.
+        // The client may have read only one duplicate of a repeated change.
         LateDuplicates late = LateDuplicates.of(resent, changes, this);
         List<List<Dot>> repeated = late.others(changes.repeated());
         // If the context already covers this change, the change has found expired content and cleared it. The fields
@@ -321,8 +321,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         if (repeated.isEmpty() && late.changes().isEmpty()) {
             return editor.done(known, recent);
         }
-        // The write may have removed only one copy of a repeated part. Join the copies before the log is shortened,
-        // because that drops removed parts, whose removals the other copies may still need.
+        // The write may have removed only one duplicate of a repeated part. Join the duplicates before the log is
+        // shortened, because that drops removed parts, whose removals the other duplicates may still need.
         Document edited = editor.done(known, changes);
         return late.joined(edited.withoutDuplicates(repeated))
                 .withTexts(this, edited)

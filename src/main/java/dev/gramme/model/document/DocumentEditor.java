@@ -75,7 +75,7 @@ final class DocumentEditor {
     void apply(Document.Stamped change) {
         stamp = change.stamp();
         // Drop this actor's tallies whose whole sum was replaced or removed long ago. Only this actor adds to them, so
-        // no other replica's copy can hold an increment that would be lost.
+        // no other replica can hold an increment that would be lost.
         tallies.within("")
                 .forEach(field ->
                         field.removeIf(tally -> tally.actor() == stamp.dot().actor() && tally.isObsolete(forgotten)));

@@ -218,8 +218,8 @@ public final class DocumentState {
     }
 
     /**
-     * Returns entries for the copies of resent changes that the siblings have brought together. The key must remember
-     * them all, because other replicas and clients may still know only one when they leave the log.
+     * Returns entries for the duplicates of resent changes that the siblings have brought together. The key must
+     * remember them all, because other replicas and clients may still know only one when they leave the log.
      */
     public List<ReplacedWrite> mergedDuplicates() {
         return state.siblings().size() < 2

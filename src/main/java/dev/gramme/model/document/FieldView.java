@@ -71,7 +71,7 @@ final class FieldView {
         return array.isSet() || !array.values.isEmpty() ? array : null;
     }
 
-    /** Whether this is nothing but the mark of an object, whose fields have paths of their own. */
+    /** Whether this is nothing but the marker of an object, whose fields have paths of their own. */
     boolean isObjectMarker() {
         return !isSet() && !isCounted && text().equals(Leaf.EMPTY_OBJECT);
     }

@@ -14,16 +14,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes {@linkplain ResentChanges resent changes} act once, although a document has forgotten one of their copies. For
- * example, n1 applies an increment and falls silent, and the increment is resent to n2. When n1 returns, n2's copy has
- * left the log, so a merge that relied on the log would count both.
+ * Makes {@linkplain ResentChanges resent changes} act once, although a document has forgotten one of their duplicates.
+ * For example, n1 applies an increment and falls silent, and the increment is resent to n2. When n1 returns, n2's
+ * duplicate has left the log, so a merge that relied on the log would count both.
  *
  * <p>The result here is the one that {@link Document#merge} reaches with a complete log, so replicas that meet the
- * copies early and late agree on which one counts. Two facts make up for the forgotten history:
+ * duplicates early and late agree on which one counts. Two facts make up for the forgotten history:
  *
  * <ul>
- *   <li>If a document has seen a copy and lacks one of its parts, that part was removed.
- *   <li>All copies have added the same amounts, so it is enough that one of them is still recent.
+ *   <li>If a document has seen a duplicate and lacks one of its parts, that part was removed.
+ *   <li>All duplicates have added the same amounts, so it is enough that one of them is still recent.
  * </ul>
  */
 final class LateDuplicates {
@@ -70,8 +70,8 @@ final class LateDuplicates {
     }
 
     /**
-     * Returns a client's context with all copies of the changes of which it has read one. Otherwise its PUT or DELETE
-     * would replace only that copy, and another one would show in its place.
+     * Returns a client's context with all duplicates of the changes of which it has read one. Otherwise its PUT or
+     * DELETE would replace only that duplicate, and another one would show in its place.
      */
     CausalContext completing(CausalContext seen) {
         CausalContext all = seen;
@@ -91,7 +91,7 @@ final class LateDuplicates {
                 .flatMap(List::stream)
                 .allMatch(dot ->
                         sources.stream().allMatch(source -> source.context().covers(dot)));
-        // If every source already had all copies, an earlier merge has joined their parts.
+        // If every source already had all duplicates, an earlier merge has joined their parts.
         List<Part> parts = isKnownToAll ? document.parts() : new LateParts(changes, sources, document).joined();
         return new Document(document.context(), parts, tallies, document.changes());
     }
@@ -106,8 +106,8 @@ final class LateDuplicates {
             List<Dot> read = dots.stream().filter(seen::covers).toList();
             if (!read.isEmpty()) {
                 Set<String> paths = amountsOf(dots).keySet();
-                // A change may have replaced or removed the number after seeing only one copy. Counting another would
-                // bring the amount back, so prefer a copy that was reset.
+                // A change may have replaced or removed the number after seeing only one duplicate. Counting another
+                // would bring the amount back, so prefer a duplicate that was reset.
                 Dot counted = read.stream()
                         .filter(dot -> !pathsKeeping(seen, dot, tallies).containsAll(paths))
                         .min(Tally.countedFirst(tallies))
@@ -141,8 +141,8 @@ final class LateDuplicates {
     }
 
     /**
-     * Whether a source counts none of the copies that it has, in favour of a further one that is forgotten. Counting
-     * one of these as well would double the amount.
+     * Whether a source counts none of the duplicates that it has, in favour of a further one that is forgotten.
+     * Counting one of these as well would double the amount.
      */
     private boolean hasUnknownDuplicate(List<Dot> dots) {
         return sources.stream().anyMatch(source -> {

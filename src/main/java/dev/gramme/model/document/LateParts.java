@@ -12,12 +12,13 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does for the parts of {@link LateDuplicates} what {@link RepeatedParts} does while the log is complete: a part goes if a
- * document that has only another copy has removed it there, and of equal parts that are left, the first stays.
+ * Does for the parts of {@link LateDuplicates} what {@link RepeatedParts} does while the log is complete: a part goes
+ * if a document that has only another duplicate has removed it there, and of equal parts that are left, the first
+ * stays.
  *
  * <p>For example, n1 adds "tea" and falls silent, and the change is resent to n2. A client discards "tea" at n2, which
  * later forgets both changes. When n1 returns, n2 has never seen the dot of n1's part, so the basic merge keeps it. But
- * n2 has seen another copy of the change and has no "tea", so it was removed.
+ * n2 has seen another duplicate of the change and has no "tea", so it was removed.
  */
 final class LateParts {
     private final Map<Dot, List<Dot>> duplicates = new HashMap<>();
@@ -56,14 +57,15 @@ final class LateParts {
             if (gone == null || standsInFor(part, gone.source, staying)) {
                 parts.add(part);
             } else if (!gone.removals.isEmpty()) {
-                // The source still knows who removed its copy. If it has forgotten that, the part is simply left out.
+                // The source still knows who removed its duplicate. If it has forgotten that, the part is simply left
+                // out.
                 parts.add(part.merge(new Part(part.leaf(), part.written(), gone.removals)));
             }
         }
         return withoutDuplicates(parts);
     }
 
-    /** Returns null unless the source knows the part's change only by other copies, and has removed their part. */
+    /** Returns null unless the source knows the part's change only by other duplicates, and has removed their part. */
     private @Nullable Removed removalIn(Source source, Part part) {
         List<Dot> dots = duplicates.get(part.written().dot());
         if (dots == null || source.document.context().covers(part.written().dot())) {
@@ -81,7 +83,7 @@ final class LateParts {
                 .filter(removal -> !dots.contains(removal.by().dot()))
                 .distinct()
                 .toList();
-        // Uninformed writes may have removed the source's copy only to rewrite it. No client meant to remove it.
+        // Uninformed writes may have removed the source's duplicate only to rewrite it. No client meant to remove it.
         if (!removals.isEmpty() && removals.stream().allMatch(removal -> wasOnlyRewritten(part, removal.by()))) {
             return null;
         }
@@ -99,8 +101,8 @@ final class LateParts {
 
     /**
      * Whether the part has taken the place of something that the source shows, so that the field would be lost without
-     * it. An {@link UninformedWrite} rewrites fields that the other copy has left alone, and two resent changes may
-     * have replaced each other in opposite orders.
+     * it. An {@link UninformedWrite} rewrites fields that the other duplicate has left alone, and two resent changes
+     * may have replaced each other in opposite orders.
      */
     private boolean standsInFor(Part part, Source source, Set<Leaf> staying) {
         if (part.leaf().isAppended()) {
@@ -118,7 +120,7 @@ final class LateParts {
 
     /**
      * Whether the part may have replaced the rival. The removal that would prove it may be forgotten, so any earlier
-     * rival counts. So does a later one if the part's change has removed another copy of it.
+     * rival counts. So does a later one if the part's change has removed another duplicate of it.
      */
     private boolean mayHaveReplaced(Part part, Part rival) {
         return rival.written().compareTo(part.written()) < 0
@@ -142,7 +144,7 @@ final class LateParts {
         return parts;
     }
 
-    /** Returns the id that the live copies of a part share; null for any other part. */
+    /** Returns the id that the live duplicates of a part share; null for any other part. */
     private Part.@Nullable Id sharedId(Part part) {
         List<Dot> dots = duplicates.get(part.written().dot());
         return dots == null || !part.isLive() ? null : new Part.Id(part.leaf(), dots.getFirst());

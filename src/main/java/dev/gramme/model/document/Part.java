@@ -29,8 +29,8 @@ record Part(Leaf leaf, Stamp written, List<Removal> removals) {
      *
      * @param by the change that has removed it
      * @param written the dot of the write whose part was removed. It is normally the part's own. But if two nodes have
-     *     applied one retried write, the part has two copies with different dots, which share their removals. A client
-     *     that has read only the other copy has not noticed this removal
+     *     applied one retried write, the part has two duplicates with different dots, which share their removals. A
+     *     client that has read only the other duplicate has not noticed this removal
      */
     record Removal(Stamp by, Dot written) implements Comparable<Removal> {
         private static final Comparator<Removal> ORDER =

@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
  * Removes the duplicates that a retry leaves in a {@link Document}. A removed part keeps only the trace of its leaf, so
  * leaves are compared by their traces.
  *
- * <p>If two nodes both apply a retried change, each <em>attempt</em> gets its own dot and writes its own copy of each
- * part. After a merge, an appended element would appear twice, and removing one copy would leave the other. So
- * {@link #joined} treats all dots of such a <em>repeated</em> change as one. For each part that the change wrote, there
- * are three cases:
+ * <p>If two nodes both apply a retried change, each <em>attempt</em> gets its own dot and writes its own duplicate of
+ * each part. After a merge, an appended element would appear twice, and removing one duplicate would leave the other.
+ * So {@link #joined} treats all dots of such a <em>repeated</em> change as one. For each part that the change wrote,
+ * there are three cases:
  *
  * <ul>
- *   <li>Several attempts wrote it. The copies share their removals, and if there are none, only the first copy stays
- *       ({@link #joinedDuplicates}).
+ *   <li>Several attempts wrote it. The duplicates share their removals, and if there are none, only the first duplicate
+ *       stays ({@link #joinedDuplicates}).
  *   <li>Only one attempt wrote it, because it found the document expired and created it again ({@link #writtenAnew}).
  *   <li>Only one attempt wrote it, for another reason, such as that the others found it there already
  *       ({@link #onlyDuplicate}).
@@ -55,7 +55,7 @@ final class RepeatedParts {
         repeated.forEach(dots -> dots.forEach(dot -> first.put(dot, dots.getFirst())));
     }
 
-    /** Returns the same parts in the same order, with surplus copies marked as removed. */
+    /** Returns the same parts in the same order, with surplus duplicates marked as removed. */
     List<Part> joined(List<Part> parts) {
         Map<Part.Id, List<Part>> duplicates = new HashMap<>();
         for (Part part : parts) {
@@ -92,7 +92,7 @@ final class RepeatedParts {
         return withoutMutualReplacements(parts, joined);
     }
 
-    /** Returns an id that all copies of a part share. */
+    /** Returns an id that all duplicates of a part share. */
     private Part.Id sharedId(Part part) {
         return new Part.Id(part.leaf().trace(), firstDotOf(part.written()));
     }
@@ -159,7 +159,7 @@ final class RepeatedParts {
      * field {@code role} as it is:
      *
      * <ol>
-     *   <li>The attempt at node A leaves the <em>original</em> part of {@code role} unchanged, and writes no copy.
+     *   <li>The attempt at node A leaves the <em>original</em> part of {@code role} unchanged, and writes no duplicate.
      *   <li>The document expires at node B, which has not heard of that attempt. The attempt there removes all parts,
      *       including the original, and writes {@code role} anew.
      *   <li>A client deletes the document at A. That removes the original, but not B's part, which A has not seen.
@@ -186,8 +186,9 @@ final class RepeatedParts {
     }
 
     /**
-     * Gives each copy the removals that other changes have made of any copy. If there are none, one copy stays and the
-     * rest are marked as removed. It is the one with the lowest dot, or for an appended element the first in its list.
+     * Gives each duplicate the removals that other changes have made of any duplicate. If there are none, one duplicate
+     * stays and the rest are marked as removed. It is the one with the lowest dot, or for an appended element the first
+     * in its list.
      */
     private List<Part> joinedDuplicates(List<Part> duplicates) {
         List<Removal> removals = duplicates.stream()
@@ -209,8 +210,9 @@ final class RepeatedParts {
     /**
      * Brings back one part where retried changes have replaced each other. A new value replaces the earlier ones of its
      * field, and an added element can replace equal ones of its set. For example, one change sets a name to "Ann" and
-     * another to "Eve", and two nodes apply both, in opposite orders. One node removes its copy of "Ann", the other its
-     * copy of "Eve". Once the copies share their removals, no name would be left, so the latest part stays.
+     * another to "Eve", and two nodes apply both, in opposite orders. One node removes its duplicate of "Ann", the
+     * other its duplicate of "Eve". Once the duplicates share their removals, no name would be left, so the latest part
+     * stays.
      *
      * @param before the same parts before the repeated ones shared their removals
      */

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of a document that were sent to a second coordinator, as the key's {@link ResentWrites} name them. They
- * outlive the document's {@link RecentChanges}, so a copy that a silent node has stored is recognised whenever it turns
- * up. Immutable.
+ * outlive the document's {@link RecentChanges}, so a duplicate that a silent node has stored is recognised whenever it
+ * turns up. Immutable.
  *
- * @param duplicates each with the dot and time of one copy, and the digest of the change
+ * @param duplicates each with the dot and time of one duplicate, and the digest of the change
  */
 record ResentChanges(List<ReplacedWrite> duplicates) {
     static final ResentChanges NONE = new ResentChanges(List.of());
@@ -49,7 +49,9 @@ record ResentChanges(List<ReplacedWrite> duplicates) {
         return null;
     }
 
-    /** Returns the copies of each resent change that has several, here or in the log, in the order of their dots. */
+    /**
+     * Returns the duplicates of each resent change that has several, here or in the log, in the order of their dots.
+     */
     List<List<ReplacedWrite>> repeatedIn(RecentChanges log) {
         if (duplicates.isEmpty()) {
             return List.of();

@@ -200,7 +200,7 @@ final class UninformedWrite {
         return new Document(document.context(), parts, tallies, document.changes());
     }
 
-    /** Whether the part was removed because it is a copy, which a retried change has written at another node. */
+    /** Whether the part was removed because it is a duplicate, which a retried change has written at another node. */
     private boolean isDuplicate(Part part, Removal removal) {
         return !removal.by().equals(part.written()) && repeated.isSameChange(removal.by(), part.written());
     }

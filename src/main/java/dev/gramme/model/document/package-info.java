@@ -63,8 +63,8 @@
  *
  * <p>Two nodes may both carry out a change that was retried. The versions then have other changes in them too, so
  * neither can be dropped as a whole. The document therefore remembers the idempotency key of each recent change. If one
- * key has two dots, a merge keeps only one copy of each part that the change wrote, and counts its increments once. A
- * removal of one copy removes all of them ({@link RepeatedParts}).
+ * key has two dots, a merge keeps only one duplicate of each part that the change wrote, and counts its increments
+ * once. A removal of one duplicate removes all of them ({@link RepeatedParts}).
  *
  * <p>A change that was hedged, or resent by a node, must act once however busy the document is. The key remembers these
  * few changes apart from the log ({@link ResentChanges}), and a merge infers what the log has forgotten of them

@@ -8,15 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes bytes by the runs that they share with a base, as rsync does (Tridgell and Mackerras 1996). A delta is a
- * sequence of steps. Each has literal bytes, and then the offset and length of a run to copy from the base.
+ * Describes bytes by their <em>matches</em>, the ranges that they share with a base, as rsync does (Tridgell and
+ * Mackerras 1996). A delta is a sequence of steps. Each has literal bytes, and then the offset and length of a match to
+ * copy from the base.
  *
  * <p>Messages and the commit log use it to carry a large state as its difference from an earlier one.
  */
 public final class ByteDelta {
     /**
      * The base is sampled at one distance and the target at the other. They are coprime, so two samples meet in any
-     * shared run that is longer than their product.
+     * match that is longer than their product.
      */
     private static final int BASE_STEP = 128;
 
@@ -55,7 +56,7 @@ public final class ByteDelta {
         int[] offsets = new int[4 * Integer.highestOneBit(base.length / BASE_STEP + 1)];
         for (int at = BASE_STEP; at + SAMPLE_BYTES <= base.length; at += BASE_STEP) {
             int slot = hash(base, at) & (offsets.length - 1);
-            // Of equal samples, the first one begins the longest run.
+            // Of equal samples, the first one begins the longest match.
             if (offsets[slot] == 0) {
                 offsets[slot] = at;
             }
@@ -111,8 +112,8 @@ public final class ByteDelta {
         for (ByteReader in = new ByteReader(delta); in.remaining() > 0; ) {
             int literal = in.slice("literal bytes").remaining();
             out.raw(delta.array(), in.position() - literal, literal);
-            int offset = in.count("the offset of a run", base.size());
-            int length = in.count("the length of a run", (int) Math.min(copiesLeft, base.size() - offset));
+            int offset = in.count("the offset of a match", base.size());
+            int length = in.count("the length of a match", (int) Math.min(copiesLeft, base.size() - offset));
             out.raw(base.array(), offset, length);
             copiesLeft -= length;
         }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable byte string that consists of ranges of arrays, as a linked list. It lets an encoded message or log
- * record refer to its values instead of holding copies. It keeps the whole arrays alive.
+ * entry refer to its values instead of holding copies. It keeps the whole arrays alive.
  */
 public final class Slices {
     private final byte[] array;

@@ -72,7 +72,7 @@ final class ItemWriteReader {
             if (type >= Value.Type.values().length) {
                 throw new MalformedException("a key has the unknown type " + type);
             }
-            // The first attribute and those with the mark belong to the partition key, the others to the sort key.
+            // The first attribute and those with the flag belong to the partition key, the others to the sort key.
             (hashes.isEmpty() || tag != type ? hashes : ranges)
                     .add(new KeySchema.Attribute(name, Value.Type.values()[type]));
         }

@@ -122,8 +122,8 @@ public sealed interface Action {
      * Locks a strong key for one attempt of a transaction. The outcome has the lock's dot, and shows the encoded state
      * of the key. That lacks the bytes of a large value unless the {@link Preconditions} ask for them.
      *
-     * @param transaction the key of the transaction record
-     * @param attempt the version of that record under which this attempt runs
+     * @param transaction the key of the transaction status
+     * @param attempt the version of that status under which this attempt runs
      * @param waits whether to wait a moment for another lock to go, before the outcome is {@link Failure#LOCKED}
      */
     record Lock(Bytes transaction, Dot attempt, boolean waits) implements Repeatable {}

@@ -12,17 +12,17 @@ import java.util.Optional;
 
 /**
  * Dates one attempt of a write that its client may <em>hedge</em>: send to a second node while the first is silent. The
- * copy that loses this race may arrive long after the client has gone on. Its idempotency key does not make it
+ * attempt that loses this race may arrive long after the client has gone on. Its idempotency key does not make it
  * harmless, because it may meet a replica that has missed the winner, or a busy key that has forgotten it. These rules
  * do:
  *
  * <ul>
- *   <li>No copy is dated at or after {@code hedgeMillis}, or replaces a version that is. The client's call was still in
- *       progress then, so every later write wins.
- *   <li>No copy acts after its deadline, or where it could act twice because the key has forgotten the writes since
+ *   <li>No attempt is dated at or after {@code hedgeMillis}, or replaces a version that is. The client's call was still
+ *       in progress then, so every later write wins.
+ *   <li>No attempt acts after its deadline, or where it could act twice because the key has forgotten the writes since
  *       {@code firstMillis}.
  *   <li>A first attempt does what a write without these times would do, or is refused. So a client that is wrong about
- *       the time loses nothing: it has sent no other copy, and starts over.
+ *       the time loses nothing: it has sent no other attempt, and starts over.
  * </ul>
  *
  * <p>The rules apply only to a write that the key does not recognise. All times are milliseconds since the epoch, by

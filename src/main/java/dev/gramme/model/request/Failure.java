@@ -30,7 +30,7 @@ public enum Failure {
     LOCKED,
     /** The owners that can be reached have lost part of the key's partition. Since format 16. */
     DATA_LOST,
-    /** This copy of a hedged write could do harm: see {@link AttemptTimes}. Since format 16. */
+    /** This attempt of a hedged write could do harm: see {@link AttemptTimes}. Since format 16. */
     LATE_ATTEMPT,
     /**
      * The request's {@link Reservation} has no room. This and all later constants have no number on the wire: other

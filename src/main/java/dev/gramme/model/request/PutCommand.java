@@ -21,8 +21,8 @@ import java.util.List;
  *     expiry is set together with {@code requestTime}, unless the client names one
  * @param requestTime the hybrid logical time at which the first node received the request; 0 until it is set. Every
  *     version that this put creates, however late, has this time, or the next one above those that it replaces
- * @param mode whether the command applies to the coordinator's own copy of the key, to the result of an earlier read,
- *     or to the agreed value of a strong key
+ * @param mode whether the command applies to the coordinator's own replica of the key, to the result of an earlier
+ *     read, or to the agreed value of a strong key
  * @param memory the request's share of the first node's heap. It is charged for the key's existing values, which may be
  *     large although the command is small
  */

@@ -29,7 +29,10 @@ public record RequestOptions(
     public enum Duplicate {
         FIRST,
         FURTHER,
-        /** Tells a coordinator that has written the first copy of a further one. It never makes a version. */
+        /**
+         * Tells a coordinator that has written the first duplicate that there is a further one. It never makes a
+         * version.
+         */
         REMINDER
     }
 

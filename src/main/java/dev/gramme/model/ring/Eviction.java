@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 
 /**
  * A member that was taken out of the ring while it was absent, and may still hold the only copy of a write. Every later
- * ring carries this record, until the member has rejoined or an operator has removed it by force.
+ * ring carries this entry, until the member has rejoined or an operator has removed it by force.
  *
  * @param member with the zone and weight that it gets back
  * @param partitions those that it owned; must not be modified

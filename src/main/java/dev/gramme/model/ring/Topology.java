@@ -53,7 +53,7 @@ public record Topology(
         return target == null ? settled : target;
     }
 
-    /** Whether a transition is restoring the copies of an excluded member. */
+    /** Whether a transition is restoring the replicas of an excluded member. */
     public boolean restoresReplicas() {
         return proposal != null && !proposal.excluded().isEmpty();
     }
@@ -195,8 +195,8 @@ public record Topology(
 
     /**
      * Returns the owners from which {@code joiningNode} copies {@code partition} if its only source can't read its
-     * copy: all other settled owners together. The list is empty if they are its sources already, or if one of them is
-     * excluded, because nobody knows what only the two lost ones held.
+     * replica: all other settled owners together. The list is empty if they are its sources already, or if one of them
+     * is excluded, because nobody knows what only the two lost ones held.
      *
      * <p>A write that W of the old owners acknowledged, with W of 2 or more, is also on one of the others. So the new
      * owner gets it, takes the place of the owner that can't read, and W of the new owners hold the write. A write with
@@ -263,7 +263,7 @@ public record Topology(
         return settled.evicted() instanceof NodeId evicted ? evicted : latest().evicted();
     }
 
-    /** Whether the transition evicts an owner of the partition, whose copy is out of reach but not lost. */
+    /** Whether the transition evicts an owner of the partition, whose replica is out of reach but not lost. */
     public boolean evictsOwnerOf(int partition) {
         return latest().evicted() instanceof NodeId evicted && settled.owns(evicted, partition);
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 public record Rejection(String reason) {
     public Rejection {
         if (reason.isEmpty()) {
-            throw new IllegalArgumentException("an objection needs a reason");
+            throw new IllegalArgumentException("a rejection needs a reason");
         }
     }
 
@@ -19,7 +19,7 @@ public record Rejection(String reason) {
         return Optional.of(new Rejection(reason));
     }
 
-    /** Reads a field of a message or an answer, in which an empty text stands for no objection. */
+    /** Reads a field of a message or an answer, in which an empty text stands for no rejection. */
     public static Optional<Rejection> fromText(String text) {
         return text.isEmpty() ? Optional.empty() : of(text);
     }

@@ -6,8 +6,8 @@ package dev.gramme.model.version;
  *
  * <p>If the transaction's coordinator fails, the lock tells other nodes where to look up the outcome.
  *
- * @param transaction the key of the transaction record
- * @param attempt the dot of the version of that record under which the lock was taken. An aborted transaction may try
+ * @param transaction the key of the transaction status
+ * @param attempt the dot of the version of that status under which the lock was taken. An aborted transaction may try
  *     again under another version
  * @param dot the unique id of this lock. The value that the release writes gets it as its dot
  */

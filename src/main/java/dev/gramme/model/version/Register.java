@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * @param lock null unless a transaction holds the key. It belongs to the accepted state too
  * @param changes the encoded writes that the bucket's change stream may not have published yet; empty unless the bucket
  *     has a stream with old and new values
- * @param preConsensusHistory the <em>plain</em> versions, written without Paxos, that were deleted or replaced before the key's
- *     first proposal. A member that was down may still hold them. They must not pass for stray writes, which a member
- *     makes alone while it does not know that the bucket is strong
+ * @param preConsensusHistory the <em>plain</em> versions, written without Paxos, that were deleted or replaced before
+ *     the key's first proposal. A member that was down may still hold them. They must not pass for unordered writes,
+ *     which a member makes alone while it does not know that the bucket is strong
  */
 public record Register(
         Ballot accepted,
@@ -133,7 +133,8 @@ public record Register(
             return promising(first.accepted.isAbove(second.accepted) ? one : other, promised);
         }
         // Both have accepted the same ballot, so they normally agree. If a fault has altered one, choose by a
-        // fixed order, so that all replicas converge. An older member may have dropped the plain past, so join that.
+        // fixed order, so that all replicas converge. An older member may have dropped the pre-consensus history, so
+        // join that.
         Bytes requests = first.requests.compareTo(second.requests) >= 0 ? first.requests : second.requests;
         KeyLock lock = LOCK_ORDER.compare(first.lock, second.lock) >= 0 ? first.lock : second.lock;
         Bytes changes = first.changes.compareTo(second.changes) >= 0 ? first.changes : second.changes;

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * ordinary write by then, and would show that version as a sibling. So {@link ReplacedWrites} keeps these few writes
  * apart, where ordinary ones don't push them out. Immutable, and a join-semilattice under {@link #union}.
  *
- * <p>For a document, an entry names one copy of a change instead of a version, and is never marked as replaced.
+ * <p>For a document, an entry names one duplicate of a change instead of a version, and is never marked as replaced.
  *
  * @param entries at most {@value #MAX_RESENT}, the oldest first
  */

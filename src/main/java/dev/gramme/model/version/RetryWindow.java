@@ -1,7 +1,7 @@
 package dev.gramme.model.version;
 
 /**
- * How long a key remembers its writes, so that a retry or a late copy has no second effect. Nodes always run with
+ * How long a key remembers its writes, so that a retry or a late duplicate has no second effect. Nodes always run with
  * {@link #DEFAULT}; the simulator shrinks the limits, equally on all nodes, so that keys forget within a run.
  *
  * @param strongMillis a strong key remembers every request for this long

@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One anti-entropy session: this node compares a partition with another owner, the peer, and repairs both copies.
+ * One anti-entropy session: this node compares a partition with another owner, the peer, and repairs both replicas.
  * {@link ExchangeInitiator} creates it, passes it the replies, and calls {@link #proceed} whenever the throttle for
  * background work allows.
  *

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Exchanges come from three sources, in this order of priority: the rebuild of incomplete partitions
  * ({@link PartitionRebuild}), requests of an operator or an index check, and the regular {@link ExchangeSchedule}. A
- * rebuild first tries to fetch the partition's file as a {@linkplain FileTransfers bulk copy}.
+ * rebuild first tries to fetch the partition in a {@linkplain FileTransfers file transfer}.
  *
  * <p>A <em>pair</em> is a partition and one other owner of it. An exchange only marks itself as over, so every callback
  * that may end one must call {@link #removeEnded} afterwards, which reports the result and frees its place.
@@ -53,7 +53,7 @@ public final class ExchangeInitiator {
 
     /** When the last exchange of each pair began that brought all that the peer held. */
     private final Map<PartitionPeer, Long> caughtUpNanos = new HashMap<>();
-    /** The bulk copies for rebuilds. Each takes the place of an exchange. */
+    /** The file transfers for rebuilds. Each takes the place of an exchange. */
     private int transfersInProgress;
 
     private @Nullable ClusterView view;
@@ -187,14 +187,14 @@ public final class ExchangeInitiator {
     }
 
     private boolean startsFileTransfer(PartitionPeer pair, EventContext event) {
-        boolean starts =
-                partitionRebuild.takeBulkAttempt(pair, event.cluster().view().topology())
-                        && fileTransfers.start(
-                                pair.partition(),
-                                pair.peer(),
-                                recoveryBudget,
-                                (keys, at) -> fileTransferEnded(pair, keys > 0, at),
-                                event);
+        boolean starts = partitionRebuild.takeFileTransferAttempt(
+                        pair, event.cluster().view().topology())
+                && fileTransfers.start(
+                        pair.partition(),
+                        pair.peer(),
+                        recoveryBudget,
+                        (keys, at) -> fileTransferEnded(pair, keys > 0, at),
+                        event);
         transfersInProgress += starts ? 1 : 0;
         return starts;
     }

@@ -25,14 +25,14 @@ import java.util.TreeMap;
 
 /**
  * Finds out whether a partition is {@linkplain IncompletePartitions lost}. Copying from other owners yields all that is
- * left, but only an intact copy proves that nothing is missing. So before a rebuild or a transfer ends, this node asks
- * the other owners about theirs:
+ * left, but only an intact replica proves that nothing is missing. So before a rebuild or a transfer ends, this node
+ * asks the other owners about theirs:
  *
  * <ul>
  *   <li>If one is intact, so is this node's. An owner with an older version can't be asked, and counts as intact.
  *   <li>The same holds if two are {@linkplain IncompletePartitions#isOnlyCopied only copied}, because each would have
  *       noticed if the other's directory were older. A single one may be of any age.
- *   <li>Otherwise, if any is damaged, the partition is lost, and this node marks its copy as damaged too.
+ *   <li>Otherwise, if any is damaged, the partition is lost, and this node marks its replica as damaged too.
  *   <li>It is also lost if this node gains it by a change that removes all its owners by force.
  *   <li>If all are merely incomplete, as in a new cluster or one that was restored from snapshots, nothing is known
  *       to be missing.
@@ -68,8 +68,8 @@ public final class LossCheck {
 
     public void answer(NodeId from, IntactRequest request, EventContext event) {
         int partition = request.partition();
-        // Until this node has checked whether its disk was rolled back, a copy that looks intact may lack writes. So it
-        // refuses, as it does for a partition that it does not own, and the other node asks again.
+        // Until this node has checked whether its disk was rolled back, a replica that looks intact may lack writes. So
+        // it refuses, as it does for a partition that it does not own, and the other node asks again.
         boolean mayVouch = event.cluster().view().isDiskChecked()
                 && partition < event.cluster().view().ring().partitions()
                 && event.cluster().owns(self, partition);
@@ -96,7 +96,7 @@ public final class LossCheck {
         return true;
     }
 
-    /** Returns false if the mark can't be written, or must wait for the check of this node's disk. */
+    /** Returns false if the marker can't be written, or must wait for the check of this node's disk. */
     private boolean mark(Inquiry inquiry, EventContext event) {
         int partition = inquiry.partition;
         boolean wasOwner = event.cluster().view().topology().settled().owns(self, partition);
@@ -109,11 +109,11 @@ public final class LossCheck {
         int copied = Collections.frequency(inquiry.answers, ReplicaStatus.ONLY_COPIED) + (isOwnCopied ? 1 : 0);
         boolean isIntact = inquiry.answers.contains(ReplicaStatus.OK) || copied >= 2;
         if (!isIntact && wasOwner && inquiry.loss == IncompletePartitions.NONE) {
-            // This owner has asked about a lost partition, and no other copy is intact either. Leave the mark as it is:
-            // an operator may have accepted the loss here meanwhile, and setting the mark would undo that.
+            // This owner has asked about a lost partition, and no other replica is intact either. Leave the marker as
+            // it is: an operator may have accepted the loss here meanwhile, and setting the marker would undo that.
             return true;
         }
-        // This node's own damage counts only if it was an owner before. No read has relied on a new owner's copy, so
+        // This node's own damage counts only if it was an owner before. No read has relied on a new owner's replica, so
         // damage there says nothing about the partition.
         boolean isAnyDamaged =
                 inquiry.answers.contains(ReplicaStatus.DAMAGED) || (wasOwner && partitions.isDamaged(partition));
@@ -135,7 +135,7 @@ public final class LossCheck {
         }
     }
 
-    /** Retries marks that could not be written, and asks whether lost partitions still are. */
+    /** Retries markers that could not be written, and asks whether lost partitions still are. */
     public void tick(EventContext event) {
         if (!retries.isDue(event.nanos())) {
             return;
@@ -151,14 +151,14 @@ public final class LossCheck {
                 decide(partition, event);
             }
         }
-        clearMarkOfNonOwner(event.cluster().view().topology());
+        clearMarkerOfNonOwner(event.cluster().view().topology());
     }
 
     /**
-     * Clears the mark of a lost partition that this node does not own, because the partition has moved or the change
-     * that brought it was cancelled. Each mark costs an fsync, so a call clears only one.
+     * Clears the marker of a lost partition that this node does not own, because the partition has moved or the change
+     * that brought it was cancelled. Each marker costs an fsync, so a call clears only one.
      */
-    private void clearMarkOfNonOwner(Topology topology) {
+    private void clearMarkerOfNonOwner(Topology topology) {
         for (int partition : loopPartitions.among(topology.settled().partitions())) {
             if (partitions.isLost(partition) && topology.settled().version() > 0 && !topology.owns(self, partition)) {
                 tryToMark(partition, IncompletePartitions.NONE, false);

@@ -232,10 +232,10 @@ final class PartitionRebuild {
     }
 
     /**
-     * Whether to try a bulk copy of the partition's file from this peer: once for each, and never after one is
+     * Whether to try a file transfer of the partition from this peer: once for each, and never after one is
      * installed.
      */
-    boolean takeBulkAttempt(PartitionPeer pair, Topology topology) {
+    boolean takeFileTransferAttempt(PartitionPeer pair, Topology topology) {
         return rebuild(pair.partition(), topology).askedForFileTransfer.add(pair.peer());
     }
 

@@ -8,7 +8,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** How far a backup can rely on an owner's copy of a partition, from the best to the worst. */
+/** How far a backup can rely on an owner's replica of a partition, from the best to the worst. */
 public enum ReplicaCondition {
     /** It has every write that this owner, or one whose place it has taken, has acknowledged. */
     INTACT,
@@ -17,7 +17,7 @@ public enum ReplicaCondition {
     /** The disk may have been rolled back. The backup takes its states, but does not count it. */
     UNCHECKED;
 
-    /** Returns the state of a copy whose {@link #status} is OK. */
+    /** Returns the condition of a replica whose {@link #status} is OK. */
     public static ReplicaCondition of(NodeId self, int partition, ClusterView view) {
         if (!view.isDiskChecked()) {
             return UNCHECKED;
@@ -25,13 +25,13 @@ public enum ReplicaCondition {
         return isReceiving(self, partition, view.topology()) ? RECEIVING : INTACT;
     }
 
-    /** Returns OK if the node may give its copy to a backup, and otherwise why not. */
+    /** Returns OK if the node may give its replica to a backup, and otherwise why not. */
     public static ReplicaStatus status(NodeId self, int partition, Topology topology, IncompletePartitions losses) {
         if (!topology.owns(self, partition)) {
             return ReplicaStatus.NOT_OWNER;
         }
         // A node that is still receiving the partition is incomplete, and stays so while any member is down. Refusing
-        // would keep its writes out of every backup meanwhile, so it answers, and its copy counts as RECEIVING.
+        // would keep its writes out of every backup meanwhile, so it answers, and its replica counts as RECEIVING.
         if (losses.isIncomplete(partition) && !isReceiving(self, partition, topology)) {
             return ReplicaStatus.INCOMPLETE;
         }

@@ -11,6 +11,7 @@
  * <ul>
  *   <li>{@link BackupReader} serves the states of a partition page by page, as background work.
  *   <li>{@link PageFences} works out how recent these pages are, so that a restore brings no deleted value back.
+ *   <li>{@link LeafRanges} and {@link BundledAnswer} encode parts of the client's requests and of their answers.
  *   <li>{@code sources} chooses the members to read, and decides whether the backup is complete.
  *   <li>{@code chain} decides what an incremental backup stores.
  *   <li>{@code snapshot} preserves the strong keys, for backups that hold each transaction whole or not at all.

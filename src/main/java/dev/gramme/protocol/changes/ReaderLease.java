@@ -4,16 +4,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Lets only one copy of a command act on a stream's events. The copies share a strong key, which has the position and
- * names its holder. The holder keeps rewriting it, and another copy takes over once it has seen no change for a while.
- * Each copy measures only durations, so their clocks need not agree. Not thread-safe.
+ * Lets only one instance of a command act on a stream's events. The instances share a strong key, which has the
+ * position and names its holder. The holder keeps rewriting it, and another instance takes over once it has seen no
+ * change for a while. Each instance measures only durations, so their clocks need not agree. Not thread-safe.
  */
 public final class ReaderLease {
     /** For this long after the beginning of its last write, the holder may begin requests. */
     static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     /**
-     * How long the key must stay unchanged before another copy takes over. That leaves the holder's last requests
+     * How long the key must stay unchanged before another instance takes over. That leaves the holder's last requests
      * eleven seconds to end, and a node works on a batch of writes for at most ten.
      */
     static final long TAKEOVER_NANOS = TimeUnit.SECONDS.toNanos(15);
@@ -29,7 +29,9 @@ public final class ReaderLease {
     public interface Register {
         Entry read();
 
-        /** Writes if the key is as this copy last saw it. If it throws or returns false, it may have written anyway. */
+        /**
+         * Writes if the key is as this instance last saw it. If it throws or returns false, it may have written anyway.
+         */
         boolean write(Entry entry);
     }
 
@@ -61,7 +63,7 @@ public final class ReaderLease {
         return known.position;
     }
 
-    /** Returns whether this copy may act now. It renews the lease first if half of that has run out. */
+    /** Returns whether this instance may act now. It renews the lease first if half of that has run out. */
     public boolean holds() {
         if (isHeld && ageNanos() >= VALID_NANOS / 2) {
             // A renewal may take so long that the lease has run out again when it returns. Repeat it then.
@@ -72,12 +74,12 @@ public final class ReaderLease {
         return isHeld;
     }
 
-    /** Returns false if another copy has taken over. */
+    /** Returns false if another instance has taken over. */
     public boolean save(String position) {
         return isHeld && write(self, position);
     }
 
-    /** Lets another copy take over at once, so no request of this one may be in flight. */
+    /** Lets another instance take over at once, so no request of this one may be in flight. */
     public void release() {
         if (isHeld) {
             write("", known.position);
@@ -99,8 +101,8 @@ public final class ReaderLease {
                 isHeld = true;
                 return true;
             }
-            // The write was refused, but perhaps only because an earlier write of this copy took effect and its answer
-            // was lost. So give the lease up only if the key names another holder, and otherwise try again.
+            // The write was refused, but perhaps only because an earlier write of this instance took effect and its
+            // answer was lost. So give the lease up only if the key names another holder, and otherwise try again.
             before = register.read();
             if (!before.holder.equals(self)) {
                 isHeld = false;

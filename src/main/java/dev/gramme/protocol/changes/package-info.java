@@ -12,7 +12,7 @@
  *
  * <h2>Notices</h2>
  *
- * <p>An owner that stores new siblings of a key adds a <em>notice</em> to its outbox, in the same log record
+ * <p>An owner that stores new siblings of a key adds a <em>notice</em> to its outbox, in the same log entry
  * ({@link Notices}). Once that is durable, it sends the key's name to the publisher of the key's shard. It drops the
  * notice when the publisher confirms it, unless the key has changed again. Rebuilds and transfers to new owners cause
  * no notices, or they would announce whole partitions.

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A context has long ranges of such dots, a key has a sort key, or a state has a register.
  *   <li>A document has appended list elements, or a register has a transaction's lock or unpublished changes.
  *   <li>A state has the stub of an expired value, or resent writes.
- *   <li>A register has a plain past.
+ *   <li>A register has a pre-consensus history.
  * </ol>
  *
  * @param states whether the keys have states; otherwise they have only digests

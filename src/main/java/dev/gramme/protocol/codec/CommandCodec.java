@@ -258,7 +258,7 @@ public final class CommandCodec {
                     new AttemptTimes(in.int64("the first attempt"), in.int64("the hedge"), in.int64("the deadline")));
         }
         if (format >= Formats.HEDGED_WRITES) {
-            options = options.withDuplicate(DUPLICATES.get(in.count("the kind of copy", DUPLICATES.size() - 1)));
+            options = options.withDuplicate(DUPLICATES.get(in.count("the kind of duplicate", DUPLICATES.size() - 1)));
         }
         return kind == READ
                 ? new GetCommand(key, options)

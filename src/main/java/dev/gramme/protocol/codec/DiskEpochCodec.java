@@ -16,7 +16,7 @@ public final class DiskEpochCodec {
     }
 
     public static DiskEpoch readEpoch(ByteReader in) {
-        return new DiskEpoch(in.varint("a generation"), in.int64("a run id"), in.varint("a count"));
+        return new DiskEpoch(in.varint("a generation"), in.int64("a boot id"), in.varint("a count"));
     }
 
     static void write(ByteWriter out, Message.DiskEpochs epochs) {
@@ -28,8 +28,8 @@ public final class DiskEpochCodec {
 
     static Message.DiskEpochs read(ByteReader in) {
         return new Message.DiskEpochs(
-                in.int64("a run id"),
-                in.int64("a run id"),
+                in.int64("a boot id"),
+                in.int64("a boot id"),
                 readEpoch(in),
                 readEpoch(in),
                 in.flag("saved"),

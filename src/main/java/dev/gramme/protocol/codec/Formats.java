@@ -91,7 +91,7 @@ public final class Formats {
     /** An R or W of a bucket that has been set back to the default. */
     public static final int DEFAULT_QUORUMS = 15;
 
-    /** No new message, but the owners of a partition merge their copies when their set shrinks. */
+    /** No new message, but the owners of a partition merge their replicas when their set shrinks. */
     public static final int SHRINKING = 15;
 
     /** Changes of N and of members' zones, staged or proposed. */
@@ -154,7 +154,7 @@ public final class Formats {
     /** Forwarded puts that the receiver may decline. */
     public static final int OFFERS = 16;
 
-    /** The question whether an owner's copy of a partition is complete and readable. */
+    /** The question whether an owner's replica of a partition is complete and readable. */
     public static final int WITNESSES = 16;
 
     /** No message of its own: such members refuse or save the plain writes that reach a strong bucket. */
@@ -166,7 +166,7 @@ public final class Formats {
     /** The N that a pod wants, in polls. */
     public static final int FOLLOWED_REPLICAS = 16;
 
-    /** Asking whether a copy is intact, and the answers of owners that have lost data. */
+    /** Asking whether a replica is intact, and the answers of owners that have lost data. */
     public static final int LOST_PARTITIONS = 16;
 
     /** The times of a write that its client may hedge, and the resent writes of a state. */
@@ -189,7 +189,7 @@ public final class Formats {
     /** Asking the coordinator of a document's change for its result. */
     public static final int RETURNED_DOCUMENTS = 16;
 
-    /** The provenance of a node's data directory, in syncs. */
+    /** The identity report of a node's data directory, in syncs. */
     public static final int CLUSTER_IDS = 16;
 
     /** Asking the owners of a partition whether they know of a purge. */

@@ -29,7 +29,7 @@ public final class GossipCodec {
     private static final int ALIVE = 0;
     private static final int ACCUSED = 1;
 
-    private static final MemberDescriptor.ServingState[] STANDINGS = MemberDescriptor.ServingState.values();
+    private static final MemberDescriptor.ServingState[] SERVING_STATES = MemberDescriptor.ServingState.values();
 
     private GossipCodec() {}
 
@@ -47,7 +47,7 @@ public final class GossipCodec {
     }
 
     static Gossip read(ByteReader in) {
-        long bootId = in.int64("a run id");
+        long bootId = in.int64("a boot id");
         long ringHash = in.int64("hash of the ring");
         long bucketsHash = in.int64("hash of the buckets");
         long membersHash = in.int64("hash of the members");
@@ -87,9 +87,9 @@ public final class GossipCodec {
     private static MemberDescriptor readDescriptor(ByteReader in) {
         return new MemberDescriptor(
                 FieldCodec.readNode(in),
-                in.int64("a run id"),
+                in.int64("a boot id"),
                 readIncarnation(in),
-                FieldCodec.readConstant(in, "standing", STANDINGS),
+                FieldCodec.readConstant(in, "serving state", SERVING_STATES),
                 in.text("address of a bridge"),
                 in.text("address of the HTTP API"),
                 in.text("zone"),
@@ -181,7 +181,7 @@ public final class GossipCodec {
         AccessKeyTable accessKeys =
                 format >= Formats.ACCESS_KEYS && in.flag("access keys") ? AccessKeyCodec.read(in, format) : null;
         IdentityReport identityReport =
-                format >= Formats.CLUSTER_IDS && in.flag("a provenance") ? readIdentityReport(in) : null;
+                format >= Formats.CLUSTER_IDS && in.flag("an identity report") ? readIdentityReport(in) : null;
         if (format >= Formats.EVICTIONS && ring != null) {
             ring = RingSnapshotCodec.readEvictions(in, ring);
         }
@@ -248,8 +248,8 @@ public final class GossipCodec {
                 in.varint("version of the ring"),
                 in.int64("hash of the ring"),
                 readFacts(in),
-                in.int64("a run id"),
-                in.text("objection"));
+                in.int64("a boot id"),
+                in.text("rejection"));
     }
 
     private static Set<IdentityReport.Fact> readFacts(ByteReader in) {
@@ -267,6 +267,6 @@ public final class GossipCodec {
     }
 
     static Message.Refusal readRefusal(ByteReader in) {
-        return new Message.Refusal(FieldCodec.readNode(in), in.int64("a run id"), in.flag("fatal"), in.text("reason"));
+        return new Message.Refusal(FieldCodec.readNode(in), in.int64("a boot id"), in.flag("fatal"), in.text("reason"));
     }
 }

@@ -177,9 +177,9 @@ final class MessageTypes {
                 .withSize(TransferCodec::sizeHint)
                 .withLaterFormats(MessageFormats::of),
         row(53, FileRequest.class, Formats.FILE_TRANSFERS, TRANSFERS)
-                .codec(TransferCodec::writeBulkRequest, TransferCodec::readBulkRequest),
+                .codec(TransferCodec::writeFileRequest, TransferCodec::readFileRequest),
         row(54, FilePiece.class, Formats.FILE_TRANSFERS, TRANSFERS)
-                .codec(TransferCodec::writeBulkPiece, TransferCodec::readBulkPiece)
+                .codec(TransferCodec::writeFilePiece, TransferCodec::readFilePiece)
                 .withSize(TransferCodec::sizeHint),
 
         // Anti-entropy and damage

@@ -64,7 +64,7 @@ final class PurgeCodec {
                 FieldCodec.readStatus(in),
                 in.fence("a fence"),
                 in.fence("a purged fence"),
-                in.int64("a run id"),
+                in.int64("a boot id"),
                 RepairCodec.readNumbers(in));
     }
 
@@ -87,7 +87,7 @@ final class PurgeCodec {
                 in.int64("hash of the ring"),
                 in.fence("a fence"),
                 in.fence("a purged fence"),
-                in.int64("a run id"),
+                in.int64("a boot id"),
                 format >= Formats.INTERNAL_PURGES && in.flag("an internal purge"));
     }
 

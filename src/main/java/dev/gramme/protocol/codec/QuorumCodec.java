@@ -28,7 +28,7 @@ final class QuorumCodec {
                 FieldCodec.readId(in),
                 CommandCodec.readCommand(in, format),
                 FieldCodec.readFence(in, format),
-                format >= Formats.BOOT_IDS ? in.int64("a run id") : 0,
+                format >= Formats.BOOT_IDS ? in.int64("a boot id") : 0,
                 format >= Formats.OFFERS ? in.int64("the end of an offer") : 0);
     }
 

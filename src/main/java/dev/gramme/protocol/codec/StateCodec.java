@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *       bytes), flags, the time of its expiry if it has one (8 bytes), and its content;
  *   <li>if it has a register, the number {@link #REGISTER_MARKER}, the accepted and the promised ballot, and the recent
  *       requests; and if it is locked, {@link #LOCK_MARKER}, the transaction, its attempt and the lock's dot; and in a
- *       bucket with a history, {@link #CHANGES_MARKER} and the unsent changes; and if it has a plain past,
+ *       bucket with a history, {@link #CHANGES_MARKER} and the unsent changes; and if it has a pre-consensus history,
  *       {@link #PRE_CONSENSUS_HISTORY_MARKER}, its vector and its ranges;
  *   <li>in format 16, if there are {@link ResentWrites}, {@link #RESENT_MARKER}, their number, and each like a
  *       replaced write, with a flag;
@@ -78,7 +78,7 @@ public final class StateCodec {
     /** Stands there before the resent writes. Since format 16. */
     private static final int RESENT_MARKER = CHANGES_MARKER + 1;
 
-    /** Stands there at the end of a register, before its plain past. Since format 17. */
+    /** Stands there at the end of a register, before its pre-consensus history. Since format 17. */
     static final int PRE_CONSENSUS_HISTORY_MARKER = RESENT_MARKER + 1;
 
     private StateCodec() {}

@@ -107,9 +107,9 @@ final class StrongCodec {
     }
 
     /**
-     * Reads a register from the middle of a state. Its lock, changes and plain past are optional, and each begins
-     * with a marker byte. The next field of the state, the number of replaced writes, is always lower than the markers,
-     * so a peek at one byte tells what follows.
+     * Reads a register from the middle of a state. Its lock, changes and pre-consensus history are optional, and each
+     * begins with a marker byte. The next field of the state, the number of replaced writes, is always lower than the
+     * markers, so a peek at one byte tells what follows.
      */
     static Register readRegister(ByteReader in) {
         Ballot accepted = readBallot(in);
@@ -138,10 +138,10 @@ final class StrongCodec {
         if (in.peek("replaced writes") != StateCodec.PRE_CONSENSUS_HISTORY_MARKER) {
             return CausalContext.EMPTY;
         }
-        in.u8("the marker of a plain past");
+        in.u8("the marker of a pre-consensus history");
         CausalContext history = ContextCodec.readRanges(in, ContextCodec.readContext(in));
         if (history.equals(CausalContext.EMPTY)) {
-            throw in.malformed("an empty plain past");
+            throw in.malformed("an empty pre-consensus history");
         }
         return history;
     }

@@ -61,32 +61,32 @@ final class TransferCodec {
                 format >= Formats.FILE_TRANSFERS ? in.list("leaves", Long.BYTES, () -> in.int64("a leaf")) : List.of());
     }
 
-    static void writeBulkRequest(ByteWriter out, FileRequest m) {
+    static void writeFileRequest(ByteWriter out, FileRequest m) {
         out.varint(m.id()).count(m.partition()).int64(m.ring()).int64(m.transferId());
         out.bytes(m.position()).count(m.maxBytes()).varint(m.heldBytes());
     }
 
-    static FileRequest readBulkRequest(ByteReader in) {
+    static FileRequest readFileRequest(ByteReader in) {
         return new FileRequest(
                 FieldCodec.readId(in),
                 FieldCodec.readPartition(in),
                 in.int64("a ring"),
-                in.int64("a copy"),
+                in.int64("a transfer id"),
                 in.bytes("a position"),
                 in.count("bytes", Integer.MAX_VALUE),
                 in.varint("a size"));
     }
 
-    static void writeBulkPiece(ByteWriter out, FilePiece m) {
+    static void writeFilePiece(ByteWriter out, FilePiece m) {
         out.varint(m.id()).u8(m.status().ordinal()).int64(m.transferId()).list(m.parts(), out::bytes);
         out.bytes(m.next()).fence(m.fence()).fence(m.purgedFence());
     }
 
-    static FilePiece readBulkPiece(ByteReader in) {
+    static FilePiece readFilePiece(ByteReader in) {
         return new FilePiece(
                 FieldCodec.readId(in),
                 FieldCodec.readStatus(in),
-                in.int64("a copy"),
+                in.int64("a transfer id"),
                 in.list("parts", 1, () -> in.bytes("a part")),
                 in.bytes("a position"),
                 in.fence("a fence"),

@@ -6,7 +6,7 @@
  * <ul>
  *   <li>Encoded {@linkplain MessageCodec messages} and {@linkplain ContextToken context
  *       tokens} begin with the number of their format. A {@linkplain StateCodec state} has no number of
- *       its own; the message, file or record that contains it has one.
+ *       its own; the message, file or log entry that contains it has one.
  *   <li>Equal values have equal bytes. Redundant bytes, and longer encodings of the same value, are malformed.
  *   <li>{@link dev.gramme.model.encoding.ByteReader} trusts no length. Malformed input always ends in a {@link
  *       dev.gramme.model.encoding.MalformedException} that says what was read and where. It never causes another
@@ -48,7 +48,7 @@
  *   <li><b>Format 3</b> adds answers from owners whose partition is incomplete ({@link
  *       dev.gramme.protocol.core.replica.IncompletePartitions}).
  *   <li><b>Format 4</b> adds fences ({@link dev.gramme.protocol.core.PurgeFences}) and the messages of purge rounds.
- *   <li><b>Format 5</b> adds the run of the receiver for which a forwarded put is meant. Members that understand it
+ *   <li><b>Format 5</b> adds the boot id of the receiver for which a forwarded put is meant. Members that understand it
  *       begin their fences with a time ({@link dev.gramme.model.version.PurgeFence}).
  *   <li><b>Format 6</b> adds the ring by which a strict quorum counts. Nodes that use another ring do not answer.
  *       Members that understand it also know that an expiry may be renewed.
@@ -79,9 +79,9 @@
  *       members get whole states, and are not paced. Fragments of large messages, reports of progress, reports for
  *       operators and the heartbeats of transactions go only to members that understand them. The stamps of a
  *       stream's pages, flushes, ended streams and quorums that were reset to their defaults are in this format too,
- *       and so are bulk copies, the Merkle leaves in transfers, and the polls of nodes that follow a size.
- *   <li><b>Format 16</b> adds the questions by which a node gets a second witness: about provenance, disk marks,
- *       clocks, missed purges, and other owners' copies. Older members are not asked. To them, an owner that has lost
+ *       and so are file transfers, the Merkle leaves in transfers, and the polls of nodes that follow a size.
+ *   <li><b>Format 16</b> adds the questions by which a node gets a second witness: about identities, disk epochs,
+ *       clocks, missed purges, and other owners' replicas. Older members are not asked. To them, an owner that has lost
  *       data is only incomplete. A bucket may end with tagged properties.
  *   <li>For the later formats, see {@link Formats}.
  * </ul>

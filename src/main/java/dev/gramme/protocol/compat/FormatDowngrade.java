@@ -36,7 +36,7 @@ import java.util.function.UnaryOperator;
  *       idempotency key.
  *   <li>Long ranges of such dots ({@link Formats#RANGES}).
  *   <li>Which writes were resent. An older member forgets them as soon as any other write.
- *   <li>The plain past of a strong key. An older member may take its versions for stray writes.
+ *   <li>The pre-consensus history of a strong key. An older member may take its versions for unordered writes.
  *   <li>That an owner has lost data. To an older member it is only incomplete, or unavailable.
  *   <li>The request to return a changed document. The node that asks then reads it afterwards.
  * </ul>
@@ -81,7 +81,7 @@ public final class FormatDowngrade {
             case VoteRequest.Accept m ->
                 new VoteRequest.Accept(m.id(), m.key(), m.ring(), Register.withoutPreConsensusHistory(m.state()));
             case ListReply.Keys m -> {
-                // A listed value has a plain past, which the receiver can't decode. Send only the names: the
+                // A listed value has a pre-consensus history, which the receiver can't decode. Send only the names: the
                 // coordinator then reads the values itself.
                 KeyPage names = new KeyPage(
                         m.page().keys().stream()

@@ -9,8 +9,8 @@ import java.util.EnumSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes up the provenance of a node whose version, before format 16, sends none. Only its ring is known. The facts that
- * help a node to be admitted are assumed to hold, so that it is judged by that ring alone.
+ * Makes up the identity report of a node whose version, before format 16, sends none. Only its ring is known. The facts
+ * that help a node to be admitted are assumed to hold, so that it is judged by that ring alone.
  */
 public final class OlderIdentityReport {
     private OlderIdentityReport() {}

@@ -35,7 +35,7 @@ final class AccessKeyRegistry {
     /** The first part of the dots that this process creates. No other process has the same. */
     private final long bootId;
 
-    /** Whether an earlier run has stored a table. */
+    /** Whether an earlier boot has stored a table. */
     private final boolean isSaved;
 
     private AccessKeyTable table;
@@ -45,7 +45,7 @@ final class AccessKeyRegistry {
     private long savedHash;
 
     private boolean isPublished;
-    /** The counter of this run's last dot at {@link #forgetOwnChanges}, so that no dot is used twice afterwards. */
+    /** The counter of this boot's last dot at {@link #forgetOwnChanges}, so that no dot is used twice afterwards. */
     private long forgottenCounter;
 
     AccessKeyRegistry(long bootId, StoredAccessKeys stored) {
@@ -75,7 +75,7 @@ final class AccessKeyRegistry {
     }
 
     /**
-     * Publishes the keys that the previous run has stored. Without a stored table this node can't know whether the
+     * Publishes the keys that the previous boot has stored. Without a stored table this node can't know whether the
      * cluster has got its first key meanwhile, or has removed the one that this node is configured with. The control
      * plane then calls {@link #publish} later, after asking the other members.
      */

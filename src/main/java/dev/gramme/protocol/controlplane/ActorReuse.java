@@ -6,7 +6,7 @@ import java.util.OptionalLong;
 public enum ActorReuse {
     /** A witness has kept running since then, and would know of any later use of the actor. */
     RESUME,
-    /** The node has no other members. It skips every counter that a forgotten run could have used. */
+    /** The node has no other members. It skips every counter that a forgotten boot could have used. */
     SKIP_AHEAD,
     /** Each witness has forgotten this node, or has restarted and may have gone back together with this disk. */
     RENEW;

@@ -123,7 +123,7 @@ final class BucketRegistry {
 
     /**
      * Validates a change and computes the resulting properties, without storing them. The answer has these, or else the
-     * requested ones and the first objection.
+     * requested ones and the first rejection.
      *
      * @param after the change gets a later time than this; 0 if there is no such bound
      */

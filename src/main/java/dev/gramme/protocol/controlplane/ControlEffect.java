@@ -82,7 +82,7 @@ public sealed interface ControlEffect extends Effect {
     record PersistTopology(long sequence, PersistedTopology topology, long incompleteBefore) implements ControlEffect {}
 
     /**
-     * Store the marks for the next start. {@link ControlEvent.EpochsSaved} answers.
+     * Store the disk epochs for the next start. {@link ControlEvent.EpochsSaved} answers.
      *
      * @param witness if not null, this member has shown that the disk was rolled back. First take new actors and mark
      *     all partitions incomplete, and store nothing if that fails

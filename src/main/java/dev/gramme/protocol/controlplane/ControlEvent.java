@@ -91,7 +91,7 @@ public sealed interface ControlEvent extends Event {
         }
     }
 
-    /** The commit log has fsynced more records since this was last reported. */
+    /** The commit log has fsynced more entries since this was last reported. */
     record LogAdvanced() implements ControlEvent {}
 
     /**

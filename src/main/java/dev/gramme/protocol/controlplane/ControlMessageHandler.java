@@ -194,7 +194,7 @@ final class ControlMessageHandler implements MembershipEffects {
         } else if (message instanceof Message.WithGossip news && !from.equals(settings.self())) {
             Gossip gossip = news.gossip();
             if (admission.isRejected(gossip.bootId())) {
-                // This node is in dispute with the sender about their data directories, yet the sender gossips to it,
+                // This node and the sender have rejected each other's data directories, yet the sender gossips to it,
                 // so a third member has introduced the two. The reason may be gone: ignore the gossip, and repeat the
                 // handshake.
                 sync(from, /* withAllMembers= */ false);

@@ -91,9 +91,9 @@ public final class ControlPlane {
     private long startedNanos;
 
     /**
-     * @param buckets the bucket properties of the previous run
+     * @param buckets the bucket properties of the previous boot
      * @param accessKeys the access keys that are on the disk
-     * @param stored the topology of the previous run; null if there was none, or none with a ring
+     * @param stored the topology of the previous boot; null if there was none, or none with a ring
      */
     public ControlPlane(
             ControlSettings settings,
@@ -139,7 +139,7 @@ public final class ControlPlane {
         evictor = new Evictor(settings.self(), settings.bootId(), timings);
     }
 
-    /** Takes up the last automatic change of an earlier run. Call it before the first event. */
+    /** Takes up the last automatic change of an earlier boot. Call it before the first event. */
     public void resume(LastAttempt attempt) {
         supervisor.supervise(attempt);
     }

@@ -39,7 +39,7 @@ final class LocalMemberDescriptor {
         return new MemberDescriptor(
                 settings.self(),
                 settings.bootId(),
-                // The first incarnation is the time of day, so that it is normally above those of earlier runs.
+                // The first incarnation is the time of day, so that it is normally above those of earlier boots.
                 Math.max(1, now.wallMillis()),
                 ServingState.IDLE,
                 settings.bridge(),

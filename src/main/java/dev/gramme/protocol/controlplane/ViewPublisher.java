@@ -143,7 +143,7 @@ final class ViewPublisher {
                 && rollbackCheck.isPassed() == view.isDiskChecked()
                 && hasClusterId == view.hasClusterId()
                 && sites.isConfirmed() == view.sites().isConfirmed();
-        // The rest of the view follows from the topology, the members' descriptors and the disputes.
+        // The rest of the view follows from the topology, the members' descriptors and the rejected peers.
         RejectedPeers rejectedPeers = messages.admission().rejectedPeers();
         if (seemsSame
                 && rejectedPeers.equals(lastRejectedPeers)
@@ -191,7 +191,7 @@ final class ViewPublisher {
     /**
      * Adds the members that have been down since before all running nodes started, so that gossip knows nothing of
      * them. They would count as old, and block every feature that needs a newer format. So use the format that was
-     * saved with their last disk mark. Such a member may have been downgraded since, so it gets the boot id 0, which
+     * saved with their last disk epoch. Such a member may have been downgraded since, so it gets the boot id 0, which
      * makes {@link ClusterView#announces} false for it.
      */
     private void addRemembered(

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Remembers which replicas have lately answered that their copy of a partition is
+ * Remembers which replicas have lately answered that they hold a partition that is
  * {@linkplain dev.gramme.protocol.core.replica.IncompletePartitions incomplete}, for example after the loss of a disk.
  * Such answers do not count towards R, so for one second reads ask these replicas after all other owners.
  */

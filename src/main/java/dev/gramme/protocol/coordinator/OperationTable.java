@@ -133,7 +133,7 @@ public final class OperationTable {
         return refusal;
     }
 
-    /** Null if nothing waits for a reply with this id: it is late, duplicated, or meant for an earlier run. */
+    /** Null if nothing waits for a reply with this id: it is late, duplicated, or meant for an earlier boot. */
     public @Nullable Operation get(long id) {
         Operation operation = byId.get(id);
         return operation != null ? operation : byFurtherId.get(id);

@@ -29,7 +29,7 @@ public final class QuorumRules {
             case RequestOptions.ALL_OWNERS -> ring.replicas();
             default -> options.r();
         };
-        // A ring with fewer members than N has no further copy to read.
+        // A ring with fewer members than N has no further replica to read.
         int owners = ring.ownersPerPartition();
         return owners > 0 && isPossible(r, ring.replicas()) ? Math.min(r, owners) : r;
     }

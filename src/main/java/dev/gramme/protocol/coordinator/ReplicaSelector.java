@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * Turns a key's preference list (DeCandia et al. 2007, 4.3) into the order in which a request tries the nodes:
- * {@link #coordinators} for a put, and {@link #forReads} for a get or a listing. The nodes that store a put's copies
+ * {@link #coordinators} for a put, and {@link #forReads} for a get or a listing. The nodes that store a put's replicas
  * are chosen by {@code WritePlan}.
  */
 public final class ReplicaSelector {

@@ -10,7 +10,7 @@
  *
  * <ul>
  *   <li><b>A put</b> is coordinated by an owner, so n4 forwards it to n1. n1 creates the new version, sends it to n2
- *       and n3, and answers when two nodes have stored it. If n3 is down or silent, a fallback keeps its copy as a
+ *       and n3, and answers when two nodes have stored it. If n3 is down or silent, a fallback keeps the version as a
  *       hint.
  *   <li><b>A get</b> is coordinated by n4 itself. It reads n1 and n2, also asks n3 if one of them is slow, returns the
  *       merged versions, and repairs stale replicas.
@@ -50,16 +50,17 @@
  *
  * <h2>While the ring changes</h2>
  *
- * <p>There are two sets of owners then ({@link dev.gramme.model.ring.Topology}). A put goes to both and needs W copies
- * for each set. A get asks only the owners by the ring that this node reads from, and those overlap with every put.
+ * <p>There are two sets of owners then ({@link dev.gramme.model.ring.Topology}). A put goes to both and needs W
+ * replicas for each set. A get asks only the owners by the ring that this node reads from, and those overlap with every
+ * put.
  *
  * <ul>
  *   <li>Few nodes may be up. So an owner by one ring may also be the fallback for an owner by the other: it keeps its
- *       own copy, with a hint that points to it ({@code Places}).
+ *       own replica, with a hint that points to it ({@code Places}).
  *   <li>A new owner refuses writes until it knows which tombstones were purged, mostly for some 50 ms. There may be no
  *       fallback for it, so a put that needs it asks it again.
  *   <li>Members begin and end a change one after the other. A new owner that has not heard of the change is asked again
- *       until the deadline. A former owner that has ended the change needs no copy ({@code NonOwner}).
+ *       until the deadline. A former owner that has ended the change needs no replica ({@code NonOwner}).
  *   <li>A request keeps the owners with which it began. {@code Coordinator.isCaughtUp} tells when no unanswered request
  *       of an earlier topology is left. Only then does this node tell other members that it has entered the next phase.
  *   <li>Old owners are preferred as coordinators. A new owner that has not received the partition yet would write a

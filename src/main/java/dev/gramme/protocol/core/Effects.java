@@ -51,7 +51,7 @@ public interface Effects {
     void versionAltered(Key key);
 
     /**
-     * A new id for a request of {@code origin} to a peer. The reply goes there. No other loop, and no earlier run of
+     * A new id for a request of {@code origin} to a peer. The reply goes there. No other loop, and no earlier boot of
      * this node, has used the id.
      */
     long nextId(RequestOrigin origin);

@@ -97,9 +97,9 @@ public sealed interface Mutation {
     }
 
     /**
-     * Whether the log must be fsynced before this record, a list of mutations that is written atomically, is reported
-     * as durable, whatever durability clients chose. That is so for promises, purges and Paxos votes on strong keys
-     * (states with a register), because other nodes rely on them permanently.
+     * Whether the log must be fsynced before this log entry, a list of mutations that is written atomically, is
+     * reported as durable, whatever durability clients chose. That is so for promises, purges and Paxos votes on strong
+     * keys (states with a register), because other nodes rely on them permanently.
      */
     static boolean mustBeFsynced(List<Mutation> logEntry) {
         for (Mutation mutation : logEntry) {

@@ -71,7 +71,7 @@ public interface PurgeFences {
      * @param fence that node's current fence; none if unknown. If it is higher than this node's, and this node does not
      *     own the partition, it becomes the current fence here too
      * @param purgedFence that node's purged fence; none if unknown. If it is above the promise on this node's disk,
-     *     this node has missed a purge. It may hold deleted values, and will move its copy of the partition to
+     *     this node has missed a purge. It may hold deleted values, and will move its replica of the partition to
      *     quarantine
      */
     void observe(int partition, PurgeFence fence, PurgeFence purgedFence);

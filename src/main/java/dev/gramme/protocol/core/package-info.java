@@ -12,8 +12,15 @@
  * {@link Mutation} to the commit log. A later event reports that it is durable, and only then does the waiter ask for
  * the acknowledgement to be sent to n1.
  *
- * <p>The subpackages hold what only some state machines need, such as the ports to the local {@code replica}, the
- * {@code client} for a node's own requests, and the budgets of {@code background} work.
+ * <p>The subpackages hold what only some state machines need:
+ *
+ * <ul>
+ *   <li>{@code replica} has the ports to this node's own data, and {@code reads} reads it without blocking the loop.
+ *   <li>{@code client} sends a node's own reads and writes, and {@code pending} tracks its background requests.
+ *   <li>{@code hedge} avoids slow nodes, and {@code background} throttles the work that no client waits for.
+ *   <li>{@code history} has the changes that a strong key keeps for its stream.
+ *   <li>{@code report} has the counters and reports for operators.
+ * </ul>
  */
 @NullMarked
 package dev.gramme.protocol.core;

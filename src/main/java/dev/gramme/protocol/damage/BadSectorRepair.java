@@ -21,8 +21,8 @@ import java.util.TreeMap;
 
 /**
  * Decides when a data loop gives up a file that its disk can't read. The error must have lasted for
- * {@link #TOTAL_TIMEOUT_MILLIS}, and every other owner must then vouch for its own copy, all in the same round of questions.
- * A majority would not do: any one of them may hold the only other copy of an acknowledged write.
+ * {@link #TOTAL_TIMEOUT_MILLIS}, and every other owner must then vouch for its own replica, all in the same round of
+ * questions. A majority would not do: any one of them may hold the only other copy of an acknowledged write.
  */
 public final class BadSectorRepair {
     /** Most errors of network storage pass within this time, and then cost no rebuild. */
@@ -102,7 +102,7 @@ public final class BadSectorRepair {
                 return;
             }
             epoch = view.topology().epoch();
-            // If there is no other owner, nobody is asked and no reply comes, so the only copy is never set aside.
+            // If there is no other owner, nobody is asked and no reply comes, so the only replica is never set aside.
             missing = witnesses.size();
             for (NodeId witness : witnesses) {
                 long id = event.out().nextId(RequestOrigin.BACKGROUND);

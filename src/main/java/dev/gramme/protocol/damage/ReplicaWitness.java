@@ -19,8 +19,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells another owner whether this node's copy of a partition is complete and readable. Errors that nobody has run into
- * yet count too, so it reads all states before it says yes. That takes a while, and the other owner keeps asking.
+ * Tells another owner whether this node's replica of a partition is complete and readable. Errors that nobody has run
+ * into yet count too, so it reads all states before it says yes. That takes a while, and the other owner keeps asking.
  */
 public final class ReplicaWitness {
     /** A scan that nobody has asked about for this long is abandoned, or its result forgotten. */

@@ -64,7 +64,7 @@ public sealed interface DataEvent extends Event {
      */
     record RepairNow(@Nullable String bucket) implements DataEvent {}
 
-    /** The last run acknowledged writes before their fsync, and did not shut down cleanly. One loop is told. */
+    /** The last boot acknowledged writes before their fsync, and did not shut down cleanly. One loop is told. */
     record UnsyncedCrash() implements DataEvent {}
 
     /** A backup asks for a page of what this node holds. The answer is a {@link BackupReply}. */

@@ -131,7 +131,7 @@ final class DataMessageHandler {
             case Message.TransferRequest request -> handoffs.transferSource().handle(from, request, context);
             case WitnessRequest request -> witness.handle(from, request, context);
             case Message.AbsenceRequest request -> absenceCheck.answer(from, request, context);
-            case FileRequest request -> handoffs.bulkSource().handle(from, request, context);
+            case FileRequest request -> handoffs.fileSender().handle(from, request, context);
             case PurgeRequest request -> purge.handle(from, request, context);
             case IndexRequest request -> indexes.asked(from, request, context);
             case ShardMessage.Pace pace -> coordinator.pace(pace, context);

@@ -304,7 +304,7 @@ public final class DataPlane {
 
     /**
      * Shows a write to the components that track writes, and returns it with the outbox entries that it causes. These
-     * go into the same log record, so that a crash keeps both or neither.
+     * go into the same log entry, so that a crash keeps both or neither.
      */
     private DataEffect.Persist beforeWrite(DataEffect.Persist write, EventContext context) {
         List<Mutation> logEntry = write.mutations();

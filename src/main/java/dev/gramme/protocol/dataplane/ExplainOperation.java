@@ -155,7 +155,7 @@ public final class ExplainOperation {
         return view.liveness().getOrDefault(node, Liveness.DOWN).state();
     }
 
-    /** The API calls any copy that may have lost data "lacking". */
+    /** The API calls any replica that may have lost data "lacking". */
     private static String answerOf(ReplicaStatus status) {
         return status == ReplicaStatus.INCOMPLETE || status == ReplicaStatus.DAMAGED ? "lacking" : lowerCase(status);
     }

@@ -23,9 +23,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives anti-entropy, hinted handoff, transfers and bulk copies access to the local data of one data plane. Each
- * declares an interface for what it needs, and this class implements them by reading from the store and writing through
- * the {@link Replica}.
+ * Gives anti-entropy, hinted handoff and the transfers of keys and of files access to the local data of one data plane.
+ * Each declares an interface for what it needs, and this class implements them by reading from the store and writing
+ * through the {@link Replica}.
  *
  * <p>These interfaces report an unreadable store as null or false, so a {@link StoreBrokenException} is dropped here.
  * The store itself has reported the damage by then. {@link #drop} and {@link #reassign} also return false if the
@@ -103,7 +103,7 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, FileTrans
 
     @Override
     public boolean isLarge(int partition) {
-        return bulk().isLarge(partition);
+        return fileTransfers().isLarge(partition);
     }
 
     @Override
@@ -112,8 +112,8 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, FileTrans
     }
 
     @Override
-    public FileTransferStore bulk() {
-        return store.bulk();
+    public FileTransferStore fileTransfers() {
+        return store.fileTransfers();
     }
 
     @Override

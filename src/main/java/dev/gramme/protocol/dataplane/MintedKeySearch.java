@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class MintedKeySearch {
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** Each range costs a block of each run, however few keys it has. */
+    /** Each range costs a block of each SSTable, however few keys it has. */
     private static final int PAGE_RANGES = 64;
 
     /** @param last the position behind which the search continues; null at its end */

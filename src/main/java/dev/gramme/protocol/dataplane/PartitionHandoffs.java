@@ -33,19 +33,19 @@ final class PartitionHandoffs {
     private final HintDelivery hintDelivery;
     private final IncomingTransfers incomingTransfers;
     private final TransferSource transferSource;
-    private final FileSender bulkSource;
+    private final FileSender fileSender;
     private final PartitionCleanup partitionCleanup;
 
     PartitionHandoffs(
             HintDelivery hintDelivery,
             IncomingTransfers incomingTransfers,
             TransferSource transferSource,
-            FileSender bulkSource,
+            FileSender fileSender,
             PartitionCleanup partitionCleanup) {
         this.hintDelivery = hintDelivery;
         this.incomingTransfers = incomingTransfers;
         this.transferSource = transferSource;
-        this.bulkSource = bulkSource;
+        this.fileSender = fileSender;
         this.partitionCleanup = partitionCleanup;
     }
 
@@ -57,8 +57,8 @@ final class PartitionHandoffs {
         return transferSource;
     }
 
-    FileSender bulkSource() {
-        return bulkSource;
+    FileSender fileSender() {
+        return fileSender;
     }
 
     static PartitionHandoffs of(
@@ -104,7 +104,7 @@ final class PartitionHandoffs {
     void tick(EventContext context) {
         hintDelivery.tick(context);
         transferSource.tick(context);
-        bulkSource.tick(context);
+        fileSender.tick(context);
         incomingTransfers.tick(context);
         if (partitionCleanup.tick(context)) {
             hintDelivery.hintsAdded();
@@ -112,6 +112,6 @@ final class PartitionHandoffs {
     }
 
     boolean isBusy() {
-        return incomingTransfers.isBusy() || bulkSource.isBusy();
+        return incomingTransfers.isBusy() || fileSender.isBusy();
     }
 }

@@ -9,10 +9,10 @@ import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.protocol.transaction.Sweep;
 
 /**
- * Decides which keys a {@linkplain dev.gramme.protocol.filetransfer bulk copy} may install. Such a copy skips the merge that
- * each key's state normally goes through. That is safe only for a <em>plain</em> state, which a merge into an empty
- * store would do nothing but store. The others are left out, and arrive later by an ordinary merge. They are the states
- * that:
+ * Decides which keys a {@linkplain dev.gramme.protocol.filetransfer file transfer} may install. Such a transfer skips
+ * the merge that each key's state normally goes through. That is safe only for a <em>plain</em> state, which a merge
+ * into an empty store would do nothing but store. The others are left out, and arrive later by an ordinary merge. They
+ * are the states that:
  *
  * <ul>
  *   <li>have seen a write of this node's own. The node has lost that write, so it must take a new actor;

@@ -187,7 +187,7 @@ final class PlaneComponents {
         // Anti-entropy, hinted handoff and transfers.
         LocalStores stores = new LocalStores(replica, store, hints, dots, incompletePartitions);
         this.fileTransfers = new FileTransfers(
-                self, stores, settings.pullPageBytes(), requests, purge::askForFencesNow, this::copiedInBulk);
+                self, stores, settings.pullPageBytes(), requests, purge::askForFencesNow, this::receivedAsFile);
         this.exchanges = Exchanges.of(settings, loopPartitions, stores, merkleTrees, fileTransfers, requests, budgets);
         this.partitionHandoffs =
                 PartitionHandoffs.of(settings, loopPartitions, stores, exchanges, fileTransfers, requests, budgets);
@@ -293,8 +293,8 @@ final class PlaneComponents {
                 .add(purge::tick, purge::isBusy);
     }
 
-    private void copiedInBulk(int partition) {
-        indexes.copiedInBulk(partition);
+    private void receivedAsFile(int partition) {
+        indexes.receivedAsFile(partition);
         sortedViews.dropAll();
     }
 

@@ -18,12 +18,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans the log records with which a node discards outdated data of a partition. A node whose disk has missed a purge,
+ * Plans the log entries with which a node discards outdated data of a partition. A node whose disk has missed a purge,
  * for example because it was restored from a snapshot, may hold values that were deleted since. It moves the
  * partition's data to quarantine and drops the hints. Only versions that it has written since it started are known to
  * be fresh, and this class picks them out for {@link LocalPurgeStore}.
  *
- * <p>A log record is written atomically. Each is small enough for the queue of a busy log. A larger one might be
+ * <p>A log entry is written atomically. Each is small enough for the queue of a busy log. A larger one might be
  * refused again and again, and the outdated data would stay in use.
  *
  * <p>To <em>mint</em> a version is to create it as its coordinator.
@@ -32,7 +32,7 @@ final class QuarantinePlanner {
     private static final System.Logger LOG = System.getLogger(QuarantinePlanner.class.getName());
 
     /**
-     * Most mutations of one log record for states, and as many for hints: each an eighth of what may wait for the log
+     * Most mutations of one log entry for states, and as many for hints: each an eighth of what may wait for the log
      * by default.
      */
     static final int MAX_MUTATIONS = 4_096;
@@ -53,7 +53,7 @@ final class QuarantinePlanner {
 
     private long abandonedNanos;
 
-    /** @param maxBytes of the states that one log record keeps, and as many of hints */
+    /** @param maxBytes of the states that one log entry keeps, and as many of hints */
     QuarantinePlanner(Replica replica, ReplicaStore store, Hints hints, long maxBytes) {
         this.replica = replica;
         this.store = store;
@@ -109,7 +109,7 @@ final class QuarantinePlanner {
 
     /**
      * Ends the search, and returns the mutations that write back, after the quarantine, the versions that this process
-     * has minted: as many as fit into one log record. Null if the store can't be read. See
+     * has minted: as many as fit into one log entry. Null if the store can't be read. See
      * {@link PurgeStore#ownVersionsToKeep}.
      */
     @Nullable

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * or none. Not thread-safe.
  *
  * <p>Each record has a put of its own, and the puts of a batch take each step in the same event. At the end of that
- * event, {@link DataPlane} passes the effects through {@link #bundle}, which joins their mutations into one log record,
+ * event, {@link DataPlane} passes the effects through {@link #bundle}, which joins their mutations into one log entry,
  * and their messages to each node into one message. When the joined write ends, {@link #ended} says which puts were
  * waiting for it.
  *
@@ -63,7 +63,7 @@ final class RecordBundles {
         for (DataEffect effect : effects) {
             Key record = recordOf(effect);
             if (effect instanceof DataEffect.Persist write) {
-                // Only consecutive writes beneath the same key are joined. Any other write ends the run.
+                // Only consecutive writes beneath the same key are joined. Any other write ends the bundle.
                 Key before = writes.isEmpty() ? null : recordOf(writes.getFirst());
                 if (record == null || before == null || !record.isBeside(before)) {
                     join(writes, bundled);

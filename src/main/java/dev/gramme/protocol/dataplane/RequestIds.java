@@ -11,8 +11,8 @@ import dev.gramme.protocol.message.RepairRequest;
  * Gives out the ids of the requests that one data plane sends to other nodes. A reply repeats the id, which says where
  * to deliver it: the low 44 bits are a sequence number, and the bits above them encode the loop and the origin.
  *
- * <p>A reply may arrive after this node was restarted. It must not match a request of the new run, because an
- * acknowledgement of another request could report a put as written. So each run begins at an id of its own.
+ * <p>A reply may arrive after this node was restarted. It must not match a request of the new boot, because an
+ * acknowledgement of another request could report a put as written. So each boot begins at an id of its own.
  *
  * <p>The sequence number is in the lowest bits, because ids are the keys of hash tables. Ids with equal low bits would
  * collide and form chains, which slows the garbage collector: a removed entry in the old generation keeps the rest of
@@ -28,7 +28,7 @@ public final class RequestIds {
     private long sequence;
 
     /**
-     * Derives the first sequence number from values that differ between runs: the loop's two actors are new after a
+     * Derives the first sequence number from values that differ between boots: the loop's two actors are new after a
      * crash, and the time tells clean restarts apart.
      */
     RequestIds(int loop, long actor, long hintActor, Now now) {
@@ -41,7 +41,7 @@ public final class RequestIds {
         return (loop * ORIGINS.length + origin.ordinal()) << SEQUENCE_BITS | sequence;
     }
 
-    /** The loop that has sent the request with this id, if this run has. Any other id also maps to some loop. */
+    /** The loop that has sent the request with this id, if this boot has. Any other id also maps to some loop. */
     public static int loopOf(long id, int loops) {
         return (int) ((id & ~RetiredBuckets.KNOWN & ~RepairRequest.OF_REBUILD) >>> SEQUENCE_BITS)
                 / ORIGINS.length

@@ -6,14 +6,14 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 
 /**
- * The stored record of a bulk delete that the cluster runs by itself: the keys to delete, and how far it has got.
+ * The stored status of a bulk delete that the cluster runs by itself: the keys to delete, and how far it has got.
  *
  * @param id identifies it, also in URLs
- * @param began the versions from before this moment are deleted
+ * @param began the versions from before this cutoff are deleted
  * @param r the read quorum for listing the keys. Only an older version (before message format 15) uses it if it takes
  *     the delete over; newer ones compute it for each page
- * @param node the node that saved this record, and so carries the delete out
- * @param revision grows whenever the record is saved
+ * @param node the node that saved this status, and so carries the delete out
+ * @param revision grows whenever the status is saved
  * @param partition the partition to continue with; those before it are done
  * @param range the keys to delete
  * @param left the keys that are left in this partition
@@ -32,10 +32,10 @@ public record BackgroundDelete(
         KeyRange left,
         long deleted,
         String problem) {
-    /** The bucket that holds the job records. Full nodes store them too, because they need deletes to shrink. */
+    /** The bucket that holds the job statuses. Full nodes store them too, because they need deletes to shrink. */
     public static final String JOBS_BUCKET = "gramme-deletes";
 
-    /** The order of the constants is part of the format of records. */
+    /** The order of the constants is part of the format of statuses. */
     public enum State {
         RUNNING,
         DONE,
@@ -43,7 +43,7 @@ public record BackgroundDelete(
     }
 
     /**
-     * Returns the first record of a delete.
+     * Returns the first status of a delete.
      *
      * @param partitions Q, the number of partitions of the ring
      */
@@ -59,7 +59,7 @@ public record BackgroundDelete(
     }
 
     /**
-     * Whether this record takes precedence over another record of the same delete. The first rule that tells them apart
+     * Whether this status takes precedence over another status of the same delete. The first rule that tells them apart
      * decides: cancelled wins, then the earlier beginning, then being over, the higher revision, and the higher node
      * id.
      */
@@ -83,7 +83,7 @@ public record BackgroundDelete(
     }
 
     /**
-     * Returns the record of the finished delete, without the ids of the last writes before it began, which are no
+     * Returns the status of the finished delete, without the ids of the last writes before it began, which are no
      * longer needed.
      */
     BackgroundDelete over(State end) {
@@ -91,7 +91,7 @@ public record BackgroundDelete(
         return new BackgroundDelete(id, time, r, end, node, revision, partition, range, left, deleted, "");
     }
 
-    /** Returns the record after the keys up to {@code last} in the current partition are done. */
+    /** Returns the status after the keys up to {@code last} in the current partition are done. */
     BackgroundDelete behind(FullName last) {
         return new BackgroundDelete(
                 id, began, r, state, node, revision, partition, range, left.behind(last), deleted, "");

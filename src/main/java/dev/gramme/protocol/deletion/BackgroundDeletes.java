@@ -23,12 +23,12 @@ import java.util.function.Consumer;
 
 /**
  * The entry point for background deletes. It begins them with a {@link DeleteJob} at this node, and shows and cancels
- * those of all nodes through their job records ({@link DeleteJobStore}). It also reads those records regularly, and takes
- * over a delete whose record has stopped changing. Not thread-safe.
+ * those of all nodes through their job statuses ({@link DeleteJobStore}). It also reads those statuses regularly, and
+ * takes over a delete whose status has stopped changing. Not thread-safe.
  */
 public final class BackgroundDeletes {
-    /** The key whose siblings are the {@linkplain DeleteJobStore records}. */
-    public static final Key RECORDS = Key.of(BackgroundDelete.JOBS_BUCKET, "records");
+    /** The key whose siblings are the {@linkplain DeleteJobStore statuses}. */
+    public static final Key STATUSES = Key.of(BackgroundDelete.JOBS_BUCKET, "records");
 
     /** The most deletes that can run in the cluster at the same time. */
     static final int MAX_RUNNING = 16;
@@ -39,10 +39,10 @@ public final class BackgroundDeletes {
                     (BackgroundDelete delete) -> delete.began().wallMillis())
             .reversed();
 
-    /** A running delete of another node. Its record has had this revision since then. */
+    /** A running delete of another node. Its status has had this revision since then. */
     private record Watched(long revision, long sinceNanos) {}
 
-    /** The ids of the deletes whose first records this node is writing. */
+    /** The ids of the deletes whose first statuses this node is writing. */
     private final Set<String> beginning = new TreeSet<>();
 
     private final NodeId self;
@@ -67,26 +67,26 @@ public final class BackgroundDeletes {
 
     /** Begins to look for deletes that this node must carry on. */
     public void start() {
-        client.after(settings.retryMillis(), this::checkRecords);
+        client.after(settings.retryMillis(), this::checkStatuses);
     }
 
-    private void checkRecords(Now now) {
+    private void checkStatuses(Now now) {
         jobStore.read(
                 (entries, at) -> {
                     watched.keySet().retainAll(entries.keySet());
                     activeJobs.values().removeIf(DeleteJob::isStopped);
                     entries.values().forEach(entry -> takeOverIfAbandoned(entry, at));
-                    client.after(settings.lookMillis(), this::checkRecords);
+                    client.after(settings.lookMillis(), this::checkStatuses);
                 },
                 // The node has only just started, or is cut off.
-                failed -> client.after(settings.retryMillis(), this::checkRecords));
+                failed -> client.after(settings.retryMillis(), this::checkStatuses));
     }
 
     private void takeOverIfAbandoned(DeleteJobStore.Entry entry, Now now) {
         BackgroundDelete delete = entry.delete();
         if (delete.isOver()) {
             if (entry.versions().size() > 1) {
-                // One node has saved its progress while another ended the delete, so the delete has several records.
+                // One node has saved its progress while another ended the delete, so the delete has several statuses.
                 // Replace them with the final one.
                 jobStore.write(delete.savedBy(self), List.of(entry), (outcome, at) -> {});
             }
@@ -96,8 +96,8 @@ public final class BackgroundDeletes {
                 before = new Watched(delete.revision(), now.nanos());
                 watched.put(delete.id(), before);
             }
-            // If the record names this node although it has no run, the node has restarted, and resumes the delete at
-            // once. The delete of another node is taken over only when its record has stopped changing.
+            // If the status names this node although it has no job, the node has restarted, and resumes the delete at
+            // once. The delete of another node is taken over only when its status has stopped changing.
             boolean isOwn = delete.node().equals(self);
             if (isOwn || now.nanos() - before.sinceNanos() >= settings.takeOverMillis() * 1_000_000L) {
                 run(delete, now);
@@ -109,8 +109,8 @@ public final class BackgroundDeletes {
         watched.remove(delete.id());
         DeleteJob before = activeJobs.get(delete.id());
         if (before != null && !before.isStopped()) {
-            // The periodic check has found this node's first record, and started a run, before the write of that record
-            // was acknowledged. Don't start a second run.
+            // The periodic check has found this node's first status, and started a job, before the write of that status
+            // was acknowledged. Don't start a second job.
             return;
         }
         DeleteJob job = new DeleteJob(self, partitions, settings, client, jobStore, budget, delete);
@@ -124,7 +124,7 @@ public final class BackgroundDeletes {
      * @param r the read quorum for listing the keys, which only older versions use if they take the delete over
      */
     public void begin(String id, KeyRange range, int r, Consumer<DeleteAnswer> then) {
-        withRecords(then, entries -> {
+        withStatuses(then, entries -> {
             DeleteJobStore.Entry known = entries.get(id);
             int running = countOthersRunning(id, entries);
             if (known != null) {
@@ -141,7 +141,7 @@ public final class BackgroundDeletes {
     }
 
     private int countOthersRunning(String id, SortedMap<String, DeleteJobStore.Entry> entries) {
-        // Other requests may have begun deletes since the records were read.
+        // Other requests may have begun deletes since the statuses were read.
         Set<String> ids = new TreeSet<>(beginning);
         activeJobs.forEach((other, job) -> {
             if (!job.isStopped() && !entries.containsKey(other)) {
@@ -157,7 +157,7 @@ public final class BackgroundDeletes {
         return ids.size();
     }
 
-    /** Returns the progress of this node's own run, unless the stored record overrides it, as after a cancellation. */
+    /** Returns the progress of this node's own job, unless the stored status overrides it, as after a cancellation. */
     private BackgroundDelete latest(DeleteJobStore.Entry known) {
         DeleteJob own = activeJobs.get(known.delete().id());
         return own == null || own.isStopped() || known.delete().overrides(own.delete()) ? known.delete() : own.delete();
@@ -188,7 +188,7 @@ public final class BackgroundDeletes {
     }
 
     /**
-     * Begins the delete, unless its lasting record, which outlives its entry in {@link #RECORDS}, shows that it is
+     * Begins the delete, unless its lasting status, which outlives its entry in {@link #STATUSES}, shows that it is
      * over.
      */
     private void beginUnlessOver(
@@ -247,8 +247,8 @@ public final class BackgroundDeletes {
         return new DeleteAnswer.Failed(failed.failure(), failed.detail(), false);
     }
 
-    /** Reads the records for {@code action}, or tells {@code then} why they can't be read. */
-    private void withRecords(Consumer<DeleteAnswer> then, Consumer<SortedMap<String, DeleteJobStore.Entry>> action) {
+    /** Reads the statuses for {@code action}, or tells {@code then} why they can't be read. */
+    private void withStatuses(Consumer<DeleteAnswer> then, Consumer<SortedMap<String, DeleteJobStore.Entry>> action) {
         jobStore.read((entries, now) -> action.accept(entries), failed -> then.accept(refused(failed)));
     }
 
@@ -262,7 +262,7 @@ public final class BackgroundDeletes {
 
     /** Tells how far a delete has got. */
     public void find(String id, Consumer<DeleteAnswer> then) {
-        withRecords(then, entries -> {
+        withStatuses(then, entries -> {
             DeleteJobStore.Entry known = entries.get(id);
             then.accept(known == null ? new DeleteAnswer.Unknown() : new DeleteAnswer.Found(latest(known)));
         });
@@ -270,7 +270,7 @@ public final class BackgroundDeletes {
 
     /** Finds the deletes of a bucket. */
     public void findAll(String bucket, Consumer<DeleteAnswer> then) {
-        withRecords(
+        withStatuses(
                 then,
                 entries -> then.accept(new DeleteAnswer.All(entries.values().stream()
                         .map(this::latest)
@@ -279,9 +279,9 @@ public final class BackgroundDeletes {
                         .toList())));
     }
 
-    /** Ends a delete. If another node carries it out, that one stops when it saves its record next. */
+    /** Ends a delete. If another node carries it out, that one stops when it saves its status next. */
     public void cancel(String id, Consumer<DeleteAnswer> then) {
-        withRecords(then, entries -> {
+        withStatuses(then, entries -> {
             DeleteJobStore.Entry known = entries.get(id);
             DeleteJob own = activeJobs.get(id);
             if (known == null) {

@@ -18,7 +18,7 @@ import dev.gramme.model.version.Version;
  */
 public record DeleteCutoff(CausalContext lastDots, long wallMillis) {
     /**
-     * Whether this moment is after the version, so that the version existed then.
+     * Whether this cutoff is after the version, so that the version existed then.
      *
      * <ul>
      *   <li>If its actor is in {@link #lastDots}, the counter decides.

@@ -27,10 +27,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out one {@link BackgroundDelete} at this node. The progress is stored in a job record, so that another node
+ * Carries out one {@link BackgroundDelete} at this node. The progress is stored in a job status, so that another node
  * can take over. Two chains of callbacks run side by side. One lists a page of keys, deletes the versions from before
  * the delete began, and goes on with the next page, partition by partition. The other {@linkplain #save saves} the
- * progress regularly, and stops the run if the stored record overrides it, because the delete was cancelled or another
+ * progress regularly, and stops the job if the stored status overrides it, because the delete was cancelled or another
  * node has taken over.
  */
 final class DeleteJob {
@@ -53,7 +53,7 @@ final class DeleteJob {
     private final InternalClient client;
     private final DeleteJobStore jobStore;
     private final BackgroundBudget budget;
-    /** The progress so far. Both chains replace it, and the stored record lags behind it until the next save. */
+    /** The progress so far. Both chains replace it, and the stored status lags behind it until the next save. */
     private BackgroundDelete delete;
 
     private int inFlight;
@@ -217,7 +217,7 @@ final class DeleteJob {
         client.after(settings.retryMillis(), this::listNext);
     }
 
-    /** Saves the record, now and from now on, and begins to delete unless another record takes precedence. */
+    /** Saves the status, now and from now on, and begins to delete unless another status takes precedence. */
     void save(Now now) {
         if (isStopped) {
             return;
@@ -236,17 +236,17 @@ final class DeleteJob {
     }
 
     /**
-     * Saves the record, unless the delete has ended elsewhere. Its lasting record shows that.
+     * Saves the status, unless the delete has ended elsewhere. Its lasting status shows that.
      *
-     * @param known the stored record that the new one replaces; empty if there is none
+     * @param known the stored status that the new one replaces; empty if there is none
      */
     private void saveUnlessOver(List<DeleteJobStore.Entry> known) {
         jobStore.readLasting(
                 delete.id(),
                 (over, at) -> {
                     if (over != null) {
-                        // The delete has ended elsewhere, but the list of records no longer shows that, or not yet.
-                        // Stop, and put the final record into the list. If this write fails, a later run repeats it.
+                        // The delete has ended elsewhere, but the list of statuses no longer shows that, or not yet.
+                        // Stop, and put the final status into the list. If this write fails, a later job repeats it.
                         delete = over.savedBy(self);
                         stop();
                         jobStore.write(delete, known, (outcome, later) -> {});

@@ -11,7 +11,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.ListCodec;
 
 /**
- * Encodes a {@link BackgroundDelete} as its job record. {@code hasRecords} and {@link #FORMAT_OF_RECORDS} mean that the
+ * Encodes a {@link BackgroundDelete} as its job status. {@code hasRecords} and {@link #FORMAT_OF_RECORDS} mean that the
  * range to delete includes sorted records.
  */
 final class DeleteJobCodec {
@@ -39,12 +39,12 @@ final class DeleteJobCodec {
         return out.text(delete.problem()).toBytes();
     }
 
-    /** @throws MalformedException if this is no record, or one of a newer version */
+    /** @throws MalformedException if this is no status, or one of a newer version */
     static BackgroundDelete decode(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
         int format = in.u8("format");
         if (format != FORMAT && format != FORMAT_OF_RECORDS) {
-            throw in.malformed("a record of another format");
+            throw in.malformed("a status of another format");
         }
         String id = in.text("id");
         long wallMillis = in.int64("time");
@@ -62,7 +62,7 @@ final class DeleteJobCodec {
                 : new KeyRange(left.bucket(), left.prefix(), Bytes.EMPTY);
         BackgroundDelete delete = new BackgroundDelete(
                 id, began, r, state, node, revision, partition, range, left, deleted, in.text("problem"));
-        in.end("a record");
+        in.end("a status");
         return delete;
     }
 }

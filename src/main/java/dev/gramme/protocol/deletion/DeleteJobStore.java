@@ -30,19 +30,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the progress of all background deletes, so that any node can take them over. Each has a <i>job record</i>, an
- * encoded {@link BackgroundDelete}. The records are the siblings of one ordinary key, so a node finds them all with one
- * get, and each can be replaced without the others.
+ * Stores the progress of all background deletes, so that any node can take them over. Each has a <i>job status</i>, an
+ * encoded {@link BackgroundDelete}. The statuses are the siblings of one ordinary key, so a node finds them all with
+ * one get, and each can be replaced without the others.
  *
  * <p>A delete that is over is forgotten when many others have followed. But a node that was cut off may still hold an
- * earlier record of it, and a client may repeat its request. So each delete that is over also has a lasting record,
+ * earlier status of it, and a client may repeat its request. So each delete that is over also has a lasting status,
  * under a key of its own.
  */
 final class DeleteJobStore {
     /**
-     * A delete's valid record: of several stored ones, the one that overrides the others.
+     * A delete's valid status: of several stored ones, the one that overrides the others.
      *
-     * @param versions the siblings that hold records of this delete: several if two nodes have saved it at the same
+     * @param versions the siblings that hold statuses of this delete: several if two nodes have saved it at the same
      *     time
      */
     record Entry(BackgroundDelete delete, List<Version> versions) {
@@ -63,15 +63,15 @@ final class DeleteJobStore {
         this.options = RequestOptions.DEFAULT.withTimeoutMillis(requestMillis).withTtlSeconds(TimeToLive.UNLIMITED);
     }
 
-    /** Reads the records of all deletes, by their ids. */
+    /** Reads the statuses of all deletes, by their ids. */
     void read(BiConsumer<SortedMap<String, Entry>, Now> then, Consumer<GetOutcome.Failed> otherwise) {
-        read(BackgroundDeletes.RECORDS, then, otherwise);
+        read(BackgroundDeletes.STATUSES, then, otherwise);
     }
 
     private void read(Key key, BiConsumer<SortedMap<String, Entry>, Now> then, Consumer<GetOutcome.Failed> otherwise) {
         client.get(new GetCommand(key, options), (outcome, now) -> {
             switch (outcome) {
-                // The key's owners have not confirmed the read, so records may be missing. A repeated request would
+                // The key's owners have not confirmed the read, so statuses may be missing. A repeated request would
                 // then begin its delete anew, and remove later writes too. So fail instead.
                 case GetOutcome.Read read
                 when !read.isConfirmed() ->
@@ -99,7 +99,7 @@ final class DeleteJobStore {
         return entries;
     }
 
-    /** Looks for the lasting record of a delete; null if the delete is not over, or unknown. */
+    /** Looks for the lasting status of a delete; null if the delete is not over, or unknown. */
     void readLasting(
             String id, BiConsumer<@Nullable BackgroundDelete, Now> then, Consumer<GetOutcome.Failed> otherwise) {
         read(keyOfLasting(id), (entries, now) -> then.accept(deleteOf(entries.get(id)), now), otherwise);
@@ -110,7 +110,7 @@ final class DeleteJobStore {
     }
 
     /**
-     * Saves a delete that is over, first in its lasting record. The lasting record of a cancelled delete never expires,
+     * Saves a delete that is over, first in its lasting status. The lasting status of a cancelled delete never expires,
      * so that no node resumes it. That of a finished delete only has to recognise a repeated request, so it expires
      * when retries of other writes are forgotten too.
      */
@@ -127,14 +127,14 @@ final class DeleteJobStore {
     }
 
     private static Key keyOfLasting(String id) {
-        return Key.of(BackgroundDeletes.RECORDS.bucket(), "over-" + id);
+        return Key.of(BackgroundDeletes.STATUSES.bucket(), "over-" + id);
     }
 
-    /** Saves a record in place of others. */
+    /** Saves a status in place of others. */
     void write(BackgroundDelete delete, Collection<Entry> replaced, BiConsumer<PutOutcome, Now> then) {
         List<Version> versions =
                 replaced.stream().flatMap(entry -> entry.versions().stream()).toList();
-        write(BackgroundDeletes.RECORDS, delete, versions, options, then);
+        write(BackgroundDeletes.STATUSES, delete, versions, options, then);
     }
 
     private void write(

@@ -6,9 +6,9 @@ package dev.gramme.protocol.deletion;
  * @param keysAtOnce the most keys that one delete lists, and then deletes, at once
  * @param requestMillis the deadline of each request
  * @param retryMillis the pause after a request that failed
- * @param saveMillis the time between two saves of a running delete's record
- * @param lookMillis how often a node reads the records to find abandoned deletes
- * @param takeOverMillis the time after which another node carries on a delete whose record stays the same
+ * @param saveMillis the time between two saves of a running delete's status
+ * @param lookMillis how often a node reads the statuses to find abandoned deletes
+ * @param takeOverMillis the time after which another node carries on a delete whose status stays the same
  */
 public record DeletionSettings(
         int keysAtOnce, int requestMillis, int retryMillis, int saveMillis, int lookMillis, int takeOverMillis) {

@@ -7,8 +7,8 @@
  * <p>A background delete removes the versions that existed when it began, and keeps those that are written later,
  * however long it takes. No clock can tell the two apart to the millisecond, but
  * {@linkplain dev.gramme.model.version.Dot dots} can: each node numbers its writes. So a delete begins by asking all
- * members for their last dots ({@link DeleteCutoff}). Then a strict listing finds the keys, and each gets a tombstone whose
- * context covers exactly the earlier versions.
+ * members for their last dots ({@link DeleteCutoff}). Then a strict listing finds the keys, and each gets a tombstone
+ * whose context covers exactly the earlier versions.
  *
  * <p>For example, n1 begins to delete a bucket, and n2 reports 40 as its actor's last counter. When the listing reaches
  * the key {@code cart}, it finds two siblings that n2 has written, with the counters 17 and 45. The tombstone covers
@@ -29,15 +29,15 @@
  *
  * <h2>Where a delete is kept</h2>
  *
- * <p>All members can read the {@linkplain DeleteJobStore records} of all deletes, because these are the siblings of one
- * key in the store. One node runs a delete, and saves its progress every second. If it stops doing so, another one
+ * <p>All members can read the {@linkplain DeleteJobStore statuses} of all deletes, because these are the siblings of
+ * one key in the store. One node runs a delete, and saves its progress every second. If it stops doing so, another one
  * continues from there. For a moment two nodes may do the same work, which does no harm: deleting a version twice is
  * the same as once.
  *
  * <p>Only the most recent finished deletes stay in this list. But a node that was paused or cut off may hold an earlier
- * record, in which the delete runs, and a client may repeat its request after a while. That must neither resume a
- * cancelled delete nor restart a finished one. So a finished delete has a second record, under a key of its own. A run
- * looks for it whenever it saves its record, and so does a node before it begins a delete.
+ * status, in which the delete runs, and a client may repeat its request after a while. That must neither resume a
+ * cancelled delete nor restart a finished one. So a finished delete has a second status, under a key of its own. A job
+ * looks for it whenever it saves its status, and so does a node before it begins a delete.
  */
 @NullMarked
 package dev.gramme.protocol.deletion;

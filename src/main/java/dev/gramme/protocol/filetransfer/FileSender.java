@@ -31,7 +31,7 @@ import java.util.TreeMap;
 public final class FileSender {
     private static final int MAX_PIECE_BYTES = 2 << 20;
 
-    /** A copy is worthwhile if this node has so many times as much as the receiver. */
+    /** A transfer is worthwhile if this node has so many times as much as the receiver. */
     private static final int MIN_SIZE_RATIO = 4;
 
     /** The cost of a piece apart from its bytes. */
@@ -71,7 +71,7 @@ public final class FileSender {
     private final BackgroundBudget recoveryBudget;
     private final DeferredRequests<FileRequest> deferred = new DeferredRequests<>();
 
-    /** By the numbers of their copies, which are not reused after a restart. */
+    /** By the numbers of their transfers, which are not reused after a restart. */
     private final SortedMap<Long, Session> sessions = new TreeMap<>();
 
     private int readsInFlight;
@@ -119,8 +119,8 @@ public final class FileSender {
     }
 
     /**
-     * Returns INCOMPLETE to decline the copy, upon which the receiver copies key by key, and NOT_OWNER if the two nodes
-     * disagree about the ring, upon which it asks again.
+     * Returns INCOMPLETE to decline the transfer, upon which the receiver copies key by key, and NOT_OWNER if the two
+     * nodes disagree about the ring, upon which it asks again.
      */
     private ReplicaStatus statusFor(NodeId from, FileRequest request, EventContext event) {
         Topology topology = event.cluster().view().topology();
@@ -149,8 +149,8 @@ public final class FileSender {
         int partition = request.partition();
         return !incompletePartitions.isIncomplete(partition)
                 && (request.transferId() != FileRequest.NEW_TRANSFER
-                        || (store.bulk().isLarge(partition)
-                                && store.bulk().bytes(partition) / MIN_SIZE_RATIO >= request.heldBytes()));
+                        || (store.fileTransfers().isLarge(partition)
+                                && store.fileTransfers().bytes(partition) / MIN_SIZE_RATIO >= request.heldBytes()));
     }
 
     private void answerDeferred(EventContext event) {
@@ -208,7 +208,8 @@ public final class FileSender {
     private long open(int partition, EventContext event) {
         long transferId = event.out().nextId(RequestOrigin.BACKGROUND);
         PurgeFence fence = event.cluster().purgeFences().fence(partition);
-        sessions.put(transferId, new Session(store.bulk().send(partition), store.generation(partition), fence));
+        sessions.put(
+                transferId, new Session(store.fileTransfers().send(partition), store.generation(partition), fence));
         return transferId;
     }
 

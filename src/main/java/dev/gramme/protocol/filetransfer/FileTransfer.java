@@ -27,19 +27,19 @@ import java.util.function.Supplier;
  * installs it. That adds the keys that this node lacks, and changes no other. The steps that touch the disk run on
  * another thread.
  *
- * <p>If the source pauses, the copy {@linkplain #timeoutMillis waits} and then resumes with the next piece. After a
+ * <p>If the source pauses, the transfer {@linkplain #timeoutMillis waits} and then resumes with the next piece. After a
  * failure, or a restart of the source, it starts over, up to {@link #ATTEMPTS} times. Giving up is harmless, because a
- * bulk copy only saves work: the caller afterwards compares the partition with the source in any case, and merges what
- * is missing key by key.
+ * file transfer only saves work: the caller afterwards compares the partition with the source in any case, and merges
+ * what is missing key by key.
  *
- * <p>A file that was opened before the latest purge could bring deleted values back, so such a copy starts over. All
- * methods run on the partition's data loop.
+ * <p>A file that was opened before the latest purge could bring deleted values back, so such a transfer starts over.
+ * All methods run on the partition's data loop.
  */
 final class FileTransfer implements Requester {
     /** How long a source may take to answer. It writes its buffered changes to the file before the first piece. */
     static final int TIMEOUT_MILLIS = 5_000;
 
-    /** How often a copy is begun, and how often its first piece is requested. */
+    /** How often a transfer is begun, and how often its first piece is requested. */
     private static final int ATTEMPTS = 3;
 
     private static final int MIN_TIMEOUT_MILLIS = 2 * TIMEOUT_MILLIS;
@@ -81,14 +81,14 @@ final class FileTransfer implements Requester {
 
     private Step step = Step.READY_TO_ASK;
     private FileTransferStore.Incoming file;
-    /** The number by which the source knows this copy; it comes with the first piece. */
+    /** The number by which the source knows this transfer; it comes with the first piece. */
     private long transferId = FileRequest.NEW_TRANSFER;
     /** Where the next piece begins, in the source's encoding; empty before the first piece and after the last. */
     private Bytes position = Bytes.EMPTY;
     /** The purge fence that the source had when it opened the file. */
     private PurgeFence fence = PurgeFence.NONE;
 
-    /** How often the copy has started over. */
+    /** How often the transfer has started over. */
     private int failedTransfers;
     /** The number of consecutive requests that timed out or were put off. */
     private int unanswered;
@@ -117,7 +117,7 @@ final class FileTransfer implements Requester {
     }
 
     /**
-     * How long a copy that has begun waits for its source or for this node's disk. Waiting may delay a rebuild from
+     * How long a transfer that has begun waits for its source or for this node's disk. Waiting may delay a rebuild from
      * another owner, so the time grows with the work that would be lost.
      */
     static int timeoutMillis(long copiedBytes) {
@@ -133,9 +133,9 @@ final class FileTransfer implements Requester {
     }
 
     /**
-     * Whether to go on with the copy. The ring must be unchanged, and this node an owner. In addition, either the copy
-     * can proceed now and has attempts left, or it has received a piece and last made progress less than {@link
-     * #timeoutMillis} ago.
+     * Whether to go on with the transfer. The ring must be unchanged, and this node an owner. In addition, either the
+     * transfer can proceed now and has attempts left, or it has received a piece and last made progress less than
+     * {@link #timeoutMillis} ago.
      */
     boolean isWanted(EventContext event) {
         ClusterView view = event.cluster().view();
@@ -182,7 +182,7 @@ final class FileTransfer implements Requester {
                 transferId,
                 position,
                 budget.sliceBytes(pieceBytes),
-                receiver.bulk().bytes(partition));
+                receiver.fileTransfers().bytes(partition));
         requests.send(route.from, id, request, TIMEOUT_MILLIS, this, event);
     }
 
@@ -204,7 +204,7 @@ final class FileTransfer implements Requester {
             return;
         }
         // NOT_OWNER: the source may not know the ring change yet. OUTDATED: it has closed or replaced the file.
-        // INCOMPLETE: it declines, because its partition is incomplete or not worth a bulk copy.
+        // INCOMPLETE: it declines, because its partition is incomplete or not worth a file transfer.
         switch (piece.status()) {
             case OK -> write(piece, event);
             case OVERLOADED, NOT_OWNER -> askAgain(event);
@@ -292,7 +292,7 @@ final class FileTransfer implements Requester {
 
     private void beginAgain(EventContext event) {
         FileTransferStore.Incoming next =
-                ++failedTransfers < ATTEMPTS ? receiver.bulk().receive(partition) : null;
+                ++failedTransfers < ATTEMPTS ? receiver.fileTransfers().receive(partition) : null;
         if (next == null) {
             end(0, event);
             return;
@@ -320,7 +320,7 @@ final class FileTransfer implements Requester {
         }
     }
 
-    /** @param keys the number of keys that were installed; 0 if the copy was given up */
+    /** @param keys the number of keys that were installed; 0 if the transfer was given up */
     private void end(long keys, EventContext event) {
         step = Step.OVER;
         listener.ended(keys, event);

@@ -12,39 +12,40 @@ import java.util.TreeMap;
 import java.util.function.IntConsumer;
 
 /**
- * Starts and drives the {@link FileTransfer bulk copies} that one data loop of this node receives, at most one for each
- * partition. Fetching a partition as a file is faster than merging its keys one by one. Whether or not that succeeds,
- * the caller then continues key by key. Not thread-safe.
+ * Starts and drives the {@link FileTransfer file transfers} that one data loop of this node receives, at most one for
+ * each partition. Fetching a partition as a file is faster than merging its keys one by one. Whether or not that
+ * succeeds, the caller then continues key by key. Not thread-safe.
  */
 public final class FileTransfers {
-    /** Follows one copy. */
+    /** Follows one transfer. */
     @FunctionalInterface
     public interface Listener {
         default void received(long bytes, EventContext event) {}
 
-        /** Whether the keys would have to come from the same source, so that the copy waits while that is down. */
+        /** Whether the keys would have to come from the same source, so that the transfer waits while that is down. */
         default boolean needsSource() {
             return false;
         }
 
-        /** Whether nobody waits for the copy any more, so that it ends as soon as its source is down. */
+        /** Whether nobody waits for the transfer any more, so that it ends as soon as its source is down. */
         default boolean isAbandoned() {
             return false;
         }
 
-        /** @param keys in the installed copy; 0 if there is none */
+        /** @param keys in the installed file; 0 if there is none */
         void ended(long keys, EventContext event);
     }
 
-    /** Port: the node that receives the copies. */
+    /** Port: the node that receives the transfers. */
     public interface Receiver {
-        FileTransferStore bulk();
+        FileTransferStore fileTransfers();
 
         boolean isWritable();
 
         /**
          * Returns a test, usable on any thread, for the states that may be installed directly: an ordinary merge would
-         * do nothing but store them. Others, such as those that must advance this node's clock, are left out of a copy.
+         * do nothing but store them. Others, such as those that must advance this node's clock, are left out of the
+         * file.
          */
         FileTransferStore.Filter plainStates(long wallMillis);
     }
@@ -58,7 +59,7 @@ public final class FileTransfers {
     private final SortedMap<Integer, FileTransfer> active = new TreeMap<>();
 
     /**
-     * @param onMissedPurge runs when a copy shows that this node has missed a purge
+     * @param onMissedPurge runs when a transfer shows that this node has missed a purge
      * @param onInstalled receives each partition that has got states without a merge
      */
     public FileTransfers(
@@ -77,7 +78,7 @@ public final class FileTransfers {
     }
 
     /**
-     * Begins a copy if that is possible. The listener hears of it only in later events.
+     * Begins a transfer if that is possible. The listener hears of it only in later events.
      *
      * @return false if not; then the listener hears nothing
      */
@@ -85,7 +86,7 @@ public final class FileTransfers {
         if (isCopying(partition) || !event.cluster().view().understands(source, Formats.FILE_TRANSFERS)) {
             return false;
         }
-        FileTransferStore.Incoming file = receiver.bulk().receive(partition);
+        FileTransferStore.Incoming file = receiver.fileTransfers().receive(partition);
         if (file == null) {
             return false;
         }
@@ -102,7 +103,7 @@ public final class FileTransfers {
     }
 
     /**
-     * Reports that a copy has revealed a missed purge. After such a purge, a copy can't be installed until the next
+     * Reports that a transfer has revealed a missed purge. After such a purge, a file can't be installed until the next
      * checkpoint. So the node asks about its other partitions now: if it has missed their purges too, one checkpoint
      * serves them all.
      */
@@ -119,7 +120,7 @@ public final class FileTransfers {
         return transfer != null && !transfer.isOver();
     }
 
-    /** Whether the partial file of a copy is being deleted. Another copy may be possible in a moment. */
+    /** Whether the partial file of a transfer is being deleted. Another transfer may be possible in a moment. */
     public boolean isClosing(int partition) {
         return active.get(partition) instanceof FileTransfer transfer && transfer.isClosing();
     }

@@ -19,7 +19,7 @@ final class DeliveryState {
 
     /**
      * Loads this node's own states from the disk, for those hints of a batch that are empty and mean "send my own
-     * copy".
+     * replica".
      */
     final PolledLoad load = new PolledLoad(BackgroundWork.HINTS);
     /** Whether a hint of the current batch could not be read or delivered. */

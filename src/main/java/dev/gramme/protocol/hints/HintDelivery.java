@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>ends the hints for an owner that stays away, if they are too many or too old ({@link HintExpiry}).
  * </ul>
  *
- * <p>A hint with an empty state is a <i>pointer</i>: the owner is sent this node's own copy of the key. Not
+ * <p>A hint with an empty state is a <i>pointer</i>: the owner is sent this node's own replica of the key. Not
  * thread-safe: one per loop.
  *
  * <p>The budget may allow only one batch in a tick, which is called a <i>turn</i>. So turns rotate among the
@@ -234,10 +234,10 @@ public final class HintDelivery {
             boolean pointer = hint.state().isEmpty();
             VersionSet state = pointer ? context.holder().ownState(hint.partition(), hint.key()) : hint.state();
             if (state == null) {
-                // This node's own copy can't be read now.
+                // This node's own replica can't be read now.
                 owner.failed = true;
             } else if (state.isEmpty() && mayRecover(hint.partition(), event)) {
-                // The hint points to this node's own copy, which it may have lost. Dropping the hint would leave the
+                // The hint points to this node's own replica, which it may have lost. Dropping the hint would leave the
                 // owner without the write, so keep it until the partition is rebuilt.
                 skipped = true;
             } else if (state.isEmpty()) {

@@ -20,11 +20,11 @@ import java.util.TreeMap;
  * owners. But a hint may be one of the W copies that an acknowledgement counted, and another owner may not have the
  * state. So the hint is dropped in the same atomic write that creates hints for all other owners of the key, and only
  * while these are all up. Each of them then has the state soon. An empty hint, which only points to this node's own
- * copy of the key, holds no data, and is just dropped.
+ * replica of the key, holds no data, and is just dropped.
  *
  * <p>No hint expires while its owner is up. Hints do expire during a ring change, which may wait for that very owner.
- * They then go to the other owners of both rings, and so do empty hints, because this node's copy may be dropped when
- * the change completes or is cancelled.
+ * They then go to the other owners of both rings, and so do empty hints, because this node's replica may be dropped
+ * when the change completes or is cancelled.
  *
  * <p>Background work is throttled, so hints expire in turns of one slice each. Busy clients add hints faster than that.
  * An eighth above the size limit, expiry and the delivery of the new hints therefore <em>hurry</em>: they ignore the

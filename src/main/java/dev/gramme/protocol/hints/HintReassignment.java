@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * the hint goes on to that node. A hint for a node that owns the partition in neither the current nor the proposed ring
  * goes to all nodes that do.
  *
- * <p>A hint with an empty state is a <i>pointer</i> to this node's own copy of the key.
+ * <p>A hint with an empty state is a <i>pointer</i> to this node's own replica of the key.
  */
 final class HintReassignment {
     private final HintContext context;
@@ -61,7 +61,7 @@ final class HintReassignment {
             // The hint stays, and is delivered again when it can be read.
             return;
         }
-        // The hint may have been dropped since it was sent, or a later put may have changed it or the copy that it
+        // The hint may have been dropped since it was sent, or a later put may have changed it or the replica that it
         // points to. The owner lacks that put, so the hint must then stay.
         if (newest == null || newest.isEmpty() != pointer) {
             return;

@@ -2,10 +2,10 @@
  * Hinted handoff: when an owner is down, a fallback keeps its writes as hints and delivers them once the owner is back
  * (DeCandia et al. 2007, 4.6).
  *
- * <p>For example, n1, n2 and n3 own a key, and n3 is down. n1 coordinates a put, and sends n3's copy to n4, which
- * stores it as a hint for n3. A second put replaces that hint. When n4 sees n3 up again, it sends the state, and drops
- * the hint once n3 has acknowledged it. The script {@code src/test/resources/scripts/hinted-handoff.txt} shows this
- * message by message.
+ * <p>For example, n1, n2 and n3 own a key, and n3 is down. n1 coordinates a put, and sends the state for n3 to n4,
+ * which stores it as a hint for n3. A second put replaces that hint. When n4 sees n3 up again, it sends the state, and
+ * drops the hint once n3 has acknowledged it. The script {@code src/test/resources/scripts/hinted-handoff.txt} shows
+ * this message by message.
  *
  * <p><b>Hints.</b> A hint is the whole state of one key, stored apart from the node's own data. If the node owns the
  * key too, the hint is only a pointer: "send this owner what I hold".
@@ -16,7 +16,7 @@
  *
  * <p><b>Limits.</b> {@link HintLimits} limits the size and the age of the hints for each owner. Beyond
  * a limit, {@link HintExpiry} passes the hints on to all the other owners and drops them. The absent
- * owner then receives these writes by anti-entropy, which runs soon after it is back. Until then there is one copy
+ * owner then receives these writes by anti-entropy, which runs soon after it is back. Until then there is one replica
  * fewer than the acknowledgement counted: a write with W = N while an owner was down is at N - 1 nodes.
  *
  * <p><b>Actors.</b> A fallback that has created versions of a key, delivered them and dropped the hints no longer holds

@@ -177,7 +177,7 @@ final class EntryDelivery {
         } else if (attempt.contradictedAt == 0
                 || PassMarkers.isMarker(entry)
                 || Entries.isDropped(entry.bucket(), event.cluster())) {
-            // Nobody has contradicted the update, or there is no value to check it against: it is the mark of a pass,
+            // Nobody has contradicted the update, or there is no value to check it against: it is the marker of a pass,
             // or its index was dropped.
             event.out().count(MetricEvent.INDEX_DEBT_PAID);
             queue.settled(update, attempt.state);

@@ -97,8 +97,8 @@ final class EntryResponder implements WriteWaiter {
     }
 
     /**
-     * Whether the item may be a late copy of a message that would bring back an entry whose removal was purged. Its
-     * sender learns the fence from the answer, and sends it again if it is still pending.
+     * Whether the item may be a late duplicate of a message that would bring back an entry whose removal was purged.
+     * Its sender learns the fence from the answer, and sends it again if it is still pending.
      */
     private static boolean mayUndoPurge(IndexRequest.Item item, PurgeFence fence) {
         EntryState state = EntryState.of(item.state());

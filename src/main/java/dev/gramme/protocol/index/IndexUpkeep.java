@@ -134,9 +134,9 @@ public final class IndexUpkeep implements OutboxConsumer {
         passes.repair(bucket);
     }
 
-    /** Notes that a partition is being copied here in bulk. That bypasses the outbox, so it needs a scan afterwards. */
-    public void copiedInBulk(int partition) {
-        passes.copiedInBulk(partition);
+    /** Notes that a partition has arrived as a file. That bypasses the outbox, so it needs a scan afterwards. */
+    public void receivedAsFile(int partition) {
+        passes.receivedAsFile(partition);
     }
 
     public void asked(NodeId from, IndexRequest request, EventContext event) {

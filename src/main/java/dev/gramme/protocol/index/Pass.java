@@ -58,10 +58,10 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** Asks an owner of each entry's value whether it is still right. */
     record Doubts(KeyRange range) implements Step {}
 
-    /** Removes the entries and marks in the range that belong to dropped indexes. */
+    /** Removes the entries and markers in the range that belong to dropped indexes. */
     record Removal(KeyRange range) implements Step {}
 
-    /** Stores the partition's mark for one index, with a {@linkplain RequestedChecks level}. */
+    /** Stores the partition's marker for one index, with a {@linkplain RequestedChecks level}. */
     record Marker(Key marker, long level) implements Step {}
 
     final int partition;

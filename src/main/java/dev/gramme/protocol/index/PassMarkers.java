@@ -6,10 +6,10 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 
 /**
- * Names the <em>marks</em>: hidden keys that record when a {@link Pass} last built or checked a secondary index for one
- * partition. An index is complete once all partitions have a mark. A mark is stored and replicated like an entry of the
- * index, and must lie in the partition that it is about. So its key is the first of "0", "1", "2", ... that hashes into
- * that partition. Its sort key is the name of the hidden bucket that holds the index's entries.
+ * Names the <em>markers</em>: hidden keys that record when a {@link Pass} last built or checked a secondary index for
+ * one partition. An index is complete once all partitions have a marker. A marker is stored and replicated like an
+ * entry of the index, and must lie in the partition that it is about. So its key is the first of "0", "1", "2", ...
+ * that hashes into that partition. Its sort key is the name of the hidden bucket that holds the index's entries.
  */
 public final class PassMarkers {
     private static final String BUCKET = Entries.HIDDEN;
@@ -35,12 +35,12 @@ public final class PassMarkers {
         return Key.of(BUCKET, new FullName(names[partition], Bytes.utf8(hidden)), names.length);
     }
 
-    /** Returns all marks of a partition. */
+    /** Returns all markers of a partition. */
     KeyRange all(int partition) {
         return KeyRange.ofRecords(BUCKET, names[partition], Bytes.EMPTY, null, false);
     }
 
-    /** Returns the bucket of the index to which an entry or a mark belongs. */
+    /** Returns the bucket of the index to which an entry or a marker belongs. */
     static String indexOf(Key entry) {
         return isMarker(entry) ? entry.sort().text() : entry.bucket();
     }

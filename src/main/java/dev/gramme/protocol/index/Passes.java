@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * Schedules the {@linkplain Pass passes} of one data loop. Writes normally keep the entries up to date, but failures
  * may leave wrong ones. A partition needs a pass if an index is new or dropped, if a {@linkplain RoutineChecks routine
  * check} or a {@linkplain RequestedChecks requested one} is due, if an operator asks for a repair, or if its values
- * were copied here in bulk, which updates no index.
+ * have arrived in a file transfer, which updates no index.
  *
  * <p>The scheduler checks one partition after the other, if this node is the first of its owners that is up. It does so
  * whenever the buckets or the members change, and at least every hour.
@@ -55,7 +55,7 @@ final class Passes {
     /** A pass mostly waits for other nodes, so several take turns. */
     private static final int MAX_AT_ONCE = 4;
 
-    /** The marks in a partition, and the sizes of its buckets of index entries and of its indexed buckets. */
+    /** The markers in a partition, and the sizes of its buckets of index entries and of its indexed buckets. */
     private record Stored(KeyPage markers, SortedMap<String, BucketPage.BucketSize> sizes) {}
 
     private final NodeId self;
@@ -73,7 +73,7 @@ final class Passes {
     private final Map<Integer, Predicate<String>> repairs = new HashMap<>();
 
     /** The partitions that need a pass by this node, even if it is not their first owner. */
-    private final BitSet copiedInBulk = new BitSet();
+    private final BitSet receivedAsFile = new BitSet();
 
     private @Nullable PassMarkers markers;
     private long pagesOfEnded;
@@ -116,8 +116,8 @@ final class Passes {
         checkAgain();
     }
 
-    void copiedInBulk(int partition) {
-        copiedInBulk.set(partition);
+    void receivedAsFile(int partition) {
+        receivedAsFile.set(partition);
     }
 
     PassProgress progress() {
@@ -131,7 +131,7 @@ final class Passes {
     }
 
     void tick(BackgroundBudget budget, EventContext event) {
-        if (!copiedInBulk.isEmpty()) {
+        if (!receivedAsFile.isEmpty()) {
             checkAgainSoon(event);
         }
         if (!isBusy() && event.nanos() >= nextCheckNanos) {
@@ -148,7 +148,7 @@ final class Passes {
             }
         }
         while (next < partitions && !isInCharge(next, event.cluster().view())) {
-            copiedInBulk.clear(next);
+            receivedAsFile.clear(next);
             repairs.remove(next);
             next = loopPartitions.after(next);
         }
@@ -160,7 +160,7 @@ final class Passes {
 
     private boolean isInCharge(int partition, ClusterView view) {
         return self.equals(view.firstWritableOwner(partition))
-                || (copiedInBulk.get(partition) && view.topology().owns(self, partition));
+                || (receivedAsFile.get(partition) && view.topology().owns(self, partition));
     }
 
     /** Returns whether the pass has more to do. One that can't scan now is dropped, and the next check plans again. */
@@ -210,7 +210,7 @@ final class Passes {
             indexed.forEach(bucket -> addDue(bucket, partition, checks, steps, event));
             addRemovals(stored, allMarkers, steps, event);
             repairs.remove(partition);
-            copiedInBulk.clear(partition);
+            receivedAsFile.clear(partition);
             if (!steps.isEmpty()) {
                 running.add(new Pass(partition, steps, store, queue, requests));
             }
@@ -222,7 +222,8 @@ final class Passes {
 
     /**
      * Adds the steps for those indexes of the bucket that need a pass. One scan of the values adds the entries of all
-     * of them. Then each index that was built before has its entries checked for stale ones, and each gets a new mark.
+     * of them. Then each index that was built before has its entries checked for stale ones, and each gets a new
+     * marker.
      */
     private void addDue(
             BucketProperties bucket,
@@ -230,7 +231,7 @@ final class Passes {
             RoutineChecks.OfPartition checks,
             List<Pass.Step> steps,
             EventContext event) {
-        boolean isAsked = copiedInBulk.get(partition)
+        boolean isAsked = receivedAsFile.get(partition)
                 || repairs.getOrDefault(partition, name -> false).test(bucket.bucket());
         List<Index> due = new ArrayList<>();
         List<Pass.Step> afterwards = new ArrayList<>();
@@ -238,7 +239,7 @@ final class Passes {
             String hidden = Entries.bucketOf(bucket.bucket(), index);
             Key marker = markers().of(hidden, partition);
             EntryState passed = EntryState.of(store.read(partition, marker));
-            // An index that was created together with its empty table has no mark, but needs no pass to build it.
+            // An index that was created together with its empty table has no marker, but needs no pass to build it.
             boolean isBuilt = passed.isPresent() || index.isBuilt();
             long ageMillis =
                     event.now().wallMillis() - HybridLogicalClock.millis(Math.max(passed.time(), index.createdTime()));
@@ -310,7 +311,7 @@ final class Passes {
         return shortlyBefore.compareTo(last) > 0 ? shortlyBefore : last;
     }
 
-    /** A store's page may end early, for example among the tombstones of earlier marks. */
+    /** A store's page may end early, for example among the tombstones of earlier markers. */
     private KeyPage listAll(int partition, KeyRange range, long wallMillis) {
         KeyPage page = store.list(partition, range, Indexes.MAX_OF_CLUSTER, wallMillis);
         List<KeyPage.ListedKey> all = new ArrayList<>(page.keys());

@@ -28,7 +28,7 @@ public final class Projections {
     /** Reading a smaller item costs little more than reading a copy, and also shows whether its entry is outdated. */
     static final int MIN_ITEM_BYTES = 2 << 10;
 
-    /** A log record holds the projections of all indexes. */
+    /** A log entry holds the projections of all indexes. */
     static final int MAX_BYTES = 16 << 10;
 
     private Projections() {}

@@ -12,8 +12,8 @@ import java.util.List;
 /**
  * Decides when one data loop carries out the checks that nodes have {@linkplain IndexCheckRequest requested}.
  *
- * <p>A pass records in its mark which request it has served, as a <em>level</em>. So a restart forgets no request, and
- * a pass that began earlier does not count, whatever the clocks say.
+ * <p>A pass records in its marker which request it has served, as a <em>level</em>. So a restart forgets no request,
+ * and a pass that began earlier does not count, whatever the clocks say.
  *
  * <p>A pass only sees this node's entries, and a wrong one may be at another owner alone. So this node first fetches
  * what the other owners have. If one is down, the pass reaches a lower level, and is repeated when all are up.
@@ -41,7 +41,7 @@ final class RequestedChecks {
         }
     }
 
-    /** Returns the level that the partition's mark should have now; 0 if no check is wanted. */
+    /** Returns the level that the partition's marker should have now; 0 if no check is wanted. */
     static long wantedLevel(BucketProperties bucket, Index index, int partition, ClusterView view) {
         long requestedAt = IndexCheckRequest.requestedAt(bucket);
         // The end of a ring change brings a new request, so a check during the change would be wasted.
@@ -69,7 +69,7 @@ final class RequestedChecks {
                 : Long.parseLong(marker.projection().text());
     }
 
-    /** Returns the value of a mark with this level. Older versions ignore it. */
+    /** Returns the value of a marker with this level. Older versions ignore it. */
     static Bytes valueOf(long level) {
         return level == 0 ? Bytes.EMPTY : Bytes.utf8(Long.toString(level));
     }

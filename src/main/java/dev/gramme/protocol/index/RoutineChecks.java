@@ -20,7 +20,7 @@ import java.util.Map;
  *
  * <ul>
  *   <li>A partition's interval is so long that its checks stay within its part of the node's share. This goes by the
- *       stored marks, so a restart changes nothing.
+ *       stored markers, so a restart changes nothing.
  *   <li>The loop rests after each check, so that partitions that were built together are not checked together.
  * </ul>
  */

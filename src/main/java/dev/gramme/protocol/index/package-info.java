@@ -22,7 +22,7 @@
  *
  * <p>An owner that stores a new state of a value, for whatever reason, must update the index: all entries of the new
  * state are present, and those that only the old state had are absent. It adds these <em>pending updates</em> to its
- * outbox, in the same log record as the state. It sends them to all owners of the entries, in batches, and drops an
+ * outbox, in the same log entry as the state. It sends them to all owners of the entries, in batches, and drops an
  * update when a majority and all that are up have stored it ({@link EntryDelivery}). Each owner does so by itself, so
  * there is no leader, and the failure of one loses nothing. An update carries the timestamp of its value, so a delayed
  * update loses against that of a newer value.
@@ -49,11 +49,11 @@
  * each partition makes a {@linkplain Pass pass} {@linkplain RoutineChecks regularly}, after
  * {@linkplain IndexCheckTrigger each such event}, and when an operator asks for a repair. It adds all entries of its
  * values to the outbox again, and asks the owners of the values whether the entries in its partition are still correct.
- * The first pass builds a new index. Its {@linkplain PassMarkers mark} is stored in the partition itself, so all owners
- * see it, and the index is built when all partitions have one.
+ * The first pass builds a new index. Its {@linkplain PassMarkers marker} is stored in the partition itself, so all
+ * owners see it, and the index is built when all partitions have one.
  *
- * <p>Values that arrive in a bulk copy bypass the outbox. Their new owner makes a pass instead, once the partition is
- * complete. If it restarts before, the updates of the other owners and the routine check remain.
+ * <p>Values that arrive in a file transfer bypass the outbox. Their new owner makes a pass instead, once the partition
+ * is complete. If it restarts before, the updates of the other owners and the routine check remain.
  */
 @NullMarked
 package dev.gramme.protocol.index;

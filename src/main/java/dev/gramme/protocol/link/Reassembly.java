@@ -23,7 +23,7 @@ public final class Reassembly {
     /** Beyond this, the messages whose last fragment came longest ago are dropped. */
     static final long MAX_BYTES = 32 << 20;
 
-    /** Messages up to this size, which covers the pieces of bulk copies, are joined in reused buffers. */
+    /** Messages up to this size, which covers the pieces of file transfers, are joined in reused buffers. */
     private static final int MAX_BUFFER_BYTES = 9 << 18;
 
     private static final int BUFFERS = 3;

@@ -88,7 +88,7 @@ public final class SendQueue {
     public boolean offer(Message message, Slices encoded, long deadlineNanos) {
         QueuedMessage next = new QueuedMessage(message, encoded, deadlineNanos, laneOf(message, encoded.size()));
         QueuedMessage predecessor = next.lane.isBulk() ? bulkByRequest.get(next.requestId()) : null;
-        // The sender has timed out and repeated a large message that is still queued. A second copy would only slow the
+        // The sender has timed out and repeated a large message that is still queued. A duplicate would only slow the
         // link down further.
         if (predecessor != null && predecessor.encoded.matches(encoded)) {
             return true;

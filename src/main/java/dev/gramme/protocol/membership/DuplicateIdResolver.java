@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A second process, started by mistake, is refused, because the first one answers.
  * </ul>
  *
- * <p>A <em>rival</em> is a process that uses a member's id with another boot id than the known one. A <em>dispute</em>
+ * <p>A <em>rival</em> is a process that uses a member's id with another boot id than the known one. A <em>conflict</em>
  * lasts while the known address is being pinged.
  */
 final class DuplicateIdResolver {

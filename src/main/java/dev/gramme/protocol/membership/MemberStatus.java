@@ -1,7 +1,7 @@
 package dev.gramme.protocol.membership;
 
 /**
- * The failure detector's verdict on a member, which gossip spreads to all nodes. A member refutes a suspicion by
+ * The failure detector's view of a member, which gossip spreads to all nodes. A member refutes a suspicion by
  * announcing that it is alive.
  */
 public enum MemberStatus {

@@ -178,7 +178,7 @@ final class Members {
     }
 
     /**
-     * Announces an incarnation above that of an earlier run of this node. Otherwise the others would keep the older
+     * Announces an incarnation above that of an earlier boot of this node. Otherwise the others would keep the older
      * descriptor.
      */
     private void supersedePreviousBoot(MemberDescriptor descriptor) {

@@ -2,7 +2,7 @@ package dev.gramme.protocol.membership;
 
 /**
  * This node's own observations of one peer: when it was last heard, whether it answers pings, and since when it is
- * down. Unlike the members' shared verdicts in the {@link MembershipTable}, they are never gossiped, so a node can
+ * down. Unlike the members' shared statuses in the {@link MembershipTable}, they are never gossiped, so a node can
  * route around a peer that only it can't reach.
  */
 final class PeerHealth {

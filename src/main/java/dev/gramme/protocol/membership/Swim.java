@@ -72,7 +72,7 @@ public final class Swim {
     private long nextExchangeNanos;
     private long nextForgetNanos;
 
-    /** @param localDescriptor this node's descriptor, with an incarnation above those of earlier runs */
+    /** @param localDescriptor this node's descriptor, with an incarnation above those of earlier boots */
     public Swim(MemberDescriptor localDescriptor, Timings timings, long seed, MembershipEffects out, long nowNanos) {
         this.timings = timings;
         this.out = out;

@@ -5,13 +5,13 @@ import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 
 /**
- * One piece of a bulk copy, in answer to a {@link FileRequest}. Since wire format 15.
+ * One piece of a file transfer, in answer to a {@link FileRequest}. Since wire format 15.
  *
  * <p>Data from before a purge could bring deleted values back, so each piece says how recent it is.
  *
  * @param status {@link ReplicaStatus#INCOMPLETE} if the answering node may have lost part of the partition, or has too
- *     little of it for a bulk copy to pay off
- * @param transferId identifies the copy; the next request repeats it
+ *     little of it for a file transfer to pay off
+ * @param transferId identifies the transfer; the next request repeats it
  * @param parts the data, opaque here, as version 15 of the on-disk format encodes it
  * @param next the position of the following piece; empty if this is the last one
  * @param fence the fence under which the data was read

@@ -3,14 +3,15 @@ package dev.gramme.protocol.message;
 import dev.gramme.model.version.Bytes;
 
 /**
- * Asks an owner for the next piece of a <i>bulk copy</i>, in which a large partition is copied in the store's own
+ * Asks an owner for the next piece of a <i>file transfer</i>, in which a large partition is copied in the store's own
  * encoding and not key by key. The answer is a {@link FilePiece}. Since wire format 15.
  *
  * @param ring the hash of the sender's current ring, without any change in progress; the owner must have the same
- * @param transferId identifies the copy, as the previous piece has named it; {@link #NEW_TRANSFER} for the first one
+ * @param transferId identifies the transfer, as the previous piece has named it; {@link #NEW_TRANSFER} for the first
+ *     one
  * @param position where to continue: {@code next} of the previous piece; empty for the first one
- * @param heldBytes how much of the partition the sender has already. The owner declines a new copy unless it has much
- *     more
+ * @param heldBytes how much of the partition the sender has already. The owner declines a new transfer unless it has
+ *     much more
  */
 public record FileRequest(
         long id, int partition, long ring, long transferId, Bytes position, int maxBytes, long heldBytes)

@@ -1,4 +1,4 @@
 package dev.gramme.protocol.message;
 
-/** Asks another owner whether its copy of a partition is intact: complete, and not damaged. */
+/** Asks another owner whether its replica of a partition is intact: complete, and not damaged. */
 public record IntactRequest(long id, int partition) implements Message.PartitionRequest {}

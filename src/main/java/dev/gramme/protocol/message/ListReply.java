@@ -31,7 +31,7 @@ public sealed interface ListReply extends Message.KeyReply {
 
     /**
      * @param first the first partition of the request, since one survey may ask a node again for others
-     * @param pages by partition, only from intact copies. Their ids are 0
+     * @param pages by partition, only from intact replicas. Their ids are 0
      */
     record Survey(long id, ReplicaStatus status, int first, SortedMap<Integer, Page> pages) implements ListReply {}
     /**

@@ -165,9 +165,9 @@ public sealed interface Message
      *
      * @param bootId the sender's
      * @param receiverBootId shows the receiver that the message was sent after its start
-     * @param own the sender's latest mark; none until it has checked the one that the receiver remembers
-     * @param remembered the latest mark that the sender knows of the receiver's disk
-     * @param isSaved whether a mark of the same run as {@code remembered} is on the sender's disk
+     * @param own the sender's latest disk epoch; none until it has checked the one that the receiver remembers
+     * @param remembered the latest epoch that the sender knows of the receiver's disk
+     * @param isSaved whether an epoch of the same boot as {@code remembered} is on the sender's disk
      */
     record DiskEpochs(
             long bootId, long receiverBootId, DiskEpoch own, DiskEpoch remembered, boolean isSaved, boolean isAnswer)
@@ -255,8 +255,8 @@ public sealed interface Message
      * Asks an owner to coordinate a put or a strong read. The command's timeout is what is left of the deadline.
      *
      * @param fence the sender's fence when it began the request ({@link dev.gramme.protocol.core.PurgeFences})
-     * @param bootId the run of the receiver for which the request is meant, as in {@link MemberDescriptor#bootId}; 0 if
-     *     the sender does not know it. A node that has restarted since does not carry the put out, because it can't
+     * @param bootId the boot of the receiver for which the request is meant, as in {@link MemberDescriptor#bootId}; 0
+     *     if the sender does not know it. A node that has restarted since does not carry the put out, because it can't
      *     know whether it has already done so
      * @param offerEndMillis if not 0, the put is an offer, which the receiver must decline from this time of day on
      */

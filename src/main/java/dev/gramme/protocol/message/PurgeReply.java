@@ -14,7 +14,7 @@ public sealed interface PurgeReply extends Message.KeyReply {
      *
      * @param fence the current fence of the answering node
      * @param purgedFence the fence of its last purge
-     * @param bootId of the answering process; no two runs of a node have the same
+     * @param bootId of the answering process; no two boots of a node have the same
      * @param keys those that could be purged, by their index in the request
      */
     record Keys(

@@ -60,6 +60,8 @@ public sealed interface PurgeRequest extends Message.PartitionRequest {
         }
     }
 
-    /** Outside any round, asks an owner about a purge that the sender has missed. See {@link PurgeReply.PurgeStatus}. */
+    /**
+     * Outside any round, asks an owner about a purge that the sender has missed. See {@link PurgeReply.PurgeStatus}.
+     */
     record Inquiry(long id, int partition, PurgeFence fence) implements PurgeRequest {}
 }

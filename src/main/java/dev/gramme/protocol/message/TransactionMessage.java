@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A message for the recovery of transactions whose coordinator has stopped and left keys locked.
  *
- * <p>If a lock stays for too long, an owner of the transaction record <i>settles</i> the transaction: it finishes it if
+ * <p>If a lock stays for too long, an owner of the transaction status <i>settles</i> the transaction: it finishes it if
  * it has committed, and otherwise aborts it. These messages only decide which node does so, and when, so it is safe to
  * lose, delay or repeat one.
  */
@@ -21,16 +21,16 @@ public sealed interface TransactionMessage extends Message {
      */
     record Working(List<Attempt> attempts) implements TransactionMessage {}
 
-    /** Asks an owner of the transactions' records to settle these locks. */
+    /** Asks an owner of the transactions' statuses to settle these locks. */
     record Overdue(List<LockedKey> locks) implements TransactionMessage {}
 
     /**
-     * @param transaction the name of the transaction record
-     * @param dot identifies the attempt, by the version of the record with which it began; null for all attempts of the
+     * @param transaction the name of the transaction status
+     * @param dot identifies the attempt, by the version of the status with which it began; null for all attempts of the
      *     transaction
      */
     record Attempt(Bytes transaction, @Nullable Dot dot) {}
 
-    /** A lock with its key. An unfinished record counts as a lock on itself. */
+    /** A lock with its key. An unfinished status counts as a lock on itself. */
     record LockedKey(Key key, KeyLock lock) {}
 }

@@ -9,8 +9,8 @@
  * With its own write and the {@link Message.ReplicaPutReply} of n2, it has its quorum, and answers n4 with a
  * {@link Message.CoordinatePutReply}.
  *
- * <p>All messages are in this one package, because their interface is sealed. The values with which they describe
- * members and rings are in {@code cluster}.
+ * <p>All messages are in this one package, because their interface is sealed. So are the values with which they
+ * describe data, such as {@link KeyDigest} and {@link StateDelta}. Those for members and rings are in {@code cluster}.
  */
 @NullMarked
 package dev.gramme.protocol.message;

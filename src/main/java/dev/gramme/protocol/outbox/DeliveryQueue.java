@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * timestamped {@link EntryState}. It passes through the queue as follows:
  *
  * <ul>
- *   <li>The consumer adds it through {@link Additions}, mostly to the commit log record of the write that causes it.
- *   <li>Once that record is durable, {@link #next} hands it out.
+ *   <li>The consumer adds it through {@link Additions}, mostly to the commit log entry of the write that causes it.
+ *   <li>Once that log entry is durable, {@link #next} hands it out.
  *   <li>The consumer reports the result: {@link #settled}, {@link #repeat}, {@link #release} or {@link #putOff}.
  *   <li>{@link #dropDelivered} removes a settled update from the disk.
  * </ul>
@@ -62,7 +62,7 @@ public final class DeliveryQueue implements ScanTarget {
         this.isOwnEntry = isOwnEntry;
     }
 
-    /** The updates that one log record adds to the outbox. */
+    /** The updates that one log entry adds to the outbox. */
     public final class Additions implements WriteWaiter {
         private final List<Mutation> mutations = new ArrayList<>();
         private final Map<PendingUpdate, EntryState> added = new LinkedHashMap<>();
@@ -109,7 +109,7 @@ public final class DeliveryQueue implements ScanTarget {
             added.put(update, latest);
         }
 
-        /** Returns the updates for the caller to add to a log record with this {@code writeId}. */
+        /** Returns the updates for the caller to add to a log entry with this {@code writeId}. */
         public List<Mutation> joinLogEntry(WriteId writeId, Effects out) {
             if (!mutations.isEmpty()) {
                 out.await(writeId, this);
@@ -117,7 +117,7 @@ public final class DeliveryQueue implements ScanTarget {
             return mutations;
         }
 
-        /** Writes the updates in a log record of their own. */
+        /** Writes the updates in a log entry of their own. */
         public void persist(Effects out) {
             if (!mutations.isEmpty()) {
                 out.await(out.persist(mutations), this);
@@ -234,7 +234,7 @@ public final class DeliveryQueue implements ScanTarget {
         }
     }
 
-    /** Drops the updates that were delivered, in one log record. Call this before the event writes any state. */
+    /** Drops the updates that were delivered, in one log entry. Call this before the event writes any state. */
     public void dropDelivered(Effects out) {
         List<Mutation> drops = new ArrayList<>();
         for (PendingUpdate update : delivered) {

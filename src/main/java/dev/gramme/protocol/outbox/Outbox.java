@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * The transactional outbox: a list on disk of the follow-up work that writes cause, such as updating an index. Before a
- * log record is appended, this class {@linkplain #extend extends} it with <em>entries</em> for the work that its new
+ * log entry is appended, this class {@linkplain #extend extends} it with <em>entries</em> for the work that its new
  * key states cause. So a crash keeps both or neither. The {@linkplain OutboxConsumer consumers} say which entries a
  * state needs, and do the work. The outbox also scans the disk for the entries that they do not have in memory.
  *
@@ -58,10 +58,10 @@ public final class Outbox {
     }
 
     /**
-     * Returns a log record with the entries that its states cause; the same list if they cause none. Must be called for
-     * each record of an event in turn, at the event's end, and then {@link #eventEnded}.
+     * Returns a log entry with the entries that its states cause; the same list if they cause none. Must be called for
+     * each log entry of an event in turn, at the event's end, and then {@link #eventEnded}.
      *
-     * @param writeId identifies the write of the record, so that consumers can wait until it is durable
+     * @param writeId identifies the write of the log entry, so that consumers can wait until it is durable
      */
     public List<Mutation> extend(WriteId writeId, List<Mutation> logEntry, EventContext event) {
         List<Mutation> entries = new ArrayList<>();

@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * A feature that has follow-up work after a write: indexes, change streams, or the search for abandoned locks. It
- * records that work as entries in the {@link Outbox}. They go into the same log record as the key's new state, so a
+ * records that work as entries in the {@link Outbox}. They go into the same log entry as the key's new state, so a
  * crash keeps both or neither.
  */
 public interface OutboxConsumer {
@@ -18,10 +18,10 @@ public interface OutboxConsumer {
     boolean isInterestedIn(Mutation.SetState set, ClusterState cluster);
 
     /**
-     * Returns the changes of the outbox that belong in the same log record as a state.
+     * Returns the changes of the outbox that belong in the same log entry as a state.
      *
      * @param before reads the state that it replaces
-     * @param writeId identifies the write of that log record, so that the consumer can wait until it is durable
+     * @param writeId identifies the write of that log entry, so that the consumer can wait until it is durable
      */
     List<Mutation> entriesFor(Mutation.SetState set, Supplier<VersionSet> before, WriteId writeId, EventContext event);
 

@@ -1,8 +1,8 @@
 /**
- * The transactional outbox: work that a stored state causes is recorded in the same log record as that state. A crash
+ * The transactional outbox: work that a stored state causes is recorded in the same log entry as that state. A crash
  * keeps both or neither, whether the write came from a client, a repair or a transfer.
  *
- * <p>The {@link Outbox} extends each log record with the entries of its {@linkplain OutboxConsumer consumers}. The
+ * <p>The {@link Outbox} extends each log entry with the entries of its {@linkplain OutboxConsumer consumers}. The
  * bucket of an entry's key says whose it is:
  *
  * <ul>
@@ -11,7 +11,7 @@
  *   <li>Transactions have a note for each lock, which is dropped together with the lock.
  * </ul>
  *
- * <p>For example, n1 stores an order in a bucket with an index and a stream. One log record holds the order, the update
+ * <p>For example, n1 stores an order in a bucket with an index and a stream. One log entry holds the order, the update
  * of its index entry, and its notice. n1 crashes after the fsync, before it has sent anything. After the restart, the
  * {@link OutboxScanner} finds both entries on disk, and n1 sends the update to n2, n3 and n4, which own the index
  * entry, and the notice to the publisher. It drops each entry once that is confirmed.

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers which dots this replica has minted since the process started. Counters only rise, so it is enough to keep
- * each actor's first counter of this run.
+ * each actor's first counter of this boot.
  *
  * <p>A node may learn that its disk was restored to a time before a purge of tombstones. It must then set its data
  * aside, which could bring deleted values back. It may keep the versions with these dots, because they can't stem from

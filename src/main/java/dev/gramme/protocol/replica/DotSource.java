@@ -18,10 +18,10 @@ public interface DotSource {
     /** Returns a new dot for a key that this node coordinates as a fallback. */
     Dot mintForHint();
 
-    /** Whether this node writes as a provisional actor, and may yet resume that of its last run. */
+    /** Whether this node writes as a provisional actor, and may yet resume that of its last boot. */
     boolean isProvisional();
 
-    /** Covers all dots so far of the last run's actor, while the current one is provisional. Empty otherwise. */
+    /** Covers all dots so far of the last boot's actor, while the current one is provisional. Empty otherwise. */
     CausalContext suspendedDots();
 
     /** Whether the next call may wait for the disk, because few of the reserved dots are left. */

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies a large partition to another node in the store's own encoding, which is faster than key by key. The source
- * reads it in pieces from an {@link Outgoing}. The receiver adds them to an {@link Incoming}, checks the whole copy,
+ * reads it in pieces from an {@link Outgoing}. The receiver adds them to an {@link Incoming}, checks the whole file,
  * and then installs it.
  *
  * <p>Only the data loop of the partition calls this interface, and it never waits. The methods of {@link Outgoing} and
- * {@link Incoming} wait for the disk, and run on other threads. They throw an {@link UnreadableException} if the copy
- * can't continue.
+ * {@link Incoming} wait for the disk, and run on other threads. They throw an {@link UnreadableException} if the
+ * transfer can't continue.
  */
 public interface FileTransferStore {
     /** For a store without files. */
@@ -44,7 +44,7 @@ public interface FileTransferStore {
     /** @param next the position of the following piece; empty if this is the last one */
     record Piece(List<Bytes> parts, Bytes next) {}
 
-    /** Tells which states a copy may keep. Thread-safe. */
+    /** Tells which states a received file may keep. Thread-safe. */
     @FunctionalInterface
     interface Filter extends BiPredicate<Key, VersionSet> {
         /** True only if all states with these traits pass the test. */
@@ -63,7 +63,7 @@ public interface FileTransferStore {
     }
 
     /**
-     * A copy that readers don't see yet. One call must have ended before the next one begins. It needs to be closed
+     * A file that readers don't see yet. One call must have ended before the next one begins. It needs to be closed
      * only once it has been given a piece.
      */
     interface Incoming {
@@ -71,7 +71,7 @@ public interface FileTransferStore {
         void add(Piece piece);
 
         /**
-         * Reads about {@code maxBytes} more of the complete copy, and removes the keys that it must not keep. It may
+         * Reads about {@code maxBytes} more of the complete file, and removes the keys that it must not keep. It may
          * skip states whose traits are known.
          *
          * @return whether all keys have been read
@@ -82,7 +82,7 @@ public interface FileTransferStore {
         long keys();
 
         /**
-         * Returns the work that makes the copy durable, and then makes it visible for those keys of which this node
+         * Returns the work that makes the file durable, and then makes it visible for those keys of which this node
          * holds nothing yet. It fails if the partition has been dropped, has lost data or had tombstones purged since
          * this call.
          *
@@ -90,14 +90,14 @@ public interface FileTransferStore {
          */
         Runnable installation();
 
-        /** Deletes the copy unless it was installed. Never fails. */
+        /** Deletes the file unless it was installed. Never fails. */
         void close();
     }
 
     /** Estimates the stored size of the partition. */
     long bytes(int partition);
 
-    /** Whether the partition has so many keys that handling them one by one costs more than the setup of a copy. */
+    /** Whether the partition has so many keys that handling them one by one costs more than the setup of a transfer. */
     boolean isLarge(int partition);
 
     /** Begins to send a large partition. */

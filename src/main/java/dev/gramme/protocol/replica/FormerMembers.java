@@ -21,15 +21,15 @@ final class FormerMembers {
 
     private record LastContext(CausalContext last, long atNanos) {}
 
-    private final SortedMap<NodeId, LastContext> farewells = new TreeMap<>();
+    private final SortedMap<NodeId, LastContext> lastContexts = new TreeMap<>();
 
     void left(NodeId node, CausalContext last, long nowNanos) {
-        LastContext before = farewells.get(node);
-        farewells.put(node, new LastContext(before == null ? last : last.join(before.last), nowNanos));
+        LastContext before = lastContexts.get(node);
+        lastContexts.put(node, new LastContext(before == null ? last : last.join(before.last), nowNanos));
     }
 
     CausalContext lastDots(long nowNanos) {
-        Collection<LastContext> all = farewells.values();
+        Collection<LastContext> all = lastContexts.values();
         all.removeIf(last -> nowNanos - last.atNanos > REMEMBERED_NANOS);
         return all.stream().map(LastContext::last).reduce(CausalContext.EMPTY, CausalContext::join);
     }

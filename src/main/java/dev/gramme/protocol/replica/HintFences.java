@@ -12,7 +12,7 @@ import java.util.function.BiPredicate;
  *
  * <p>The fences matter only if the node learns that it has missed a purge, for example because its disk was restored.
  * It must then drop the hints that may be older than the purge, and can keep those that are known here to be newer. All
- * of this is in memory only, so hints from an earlier run count as old.
+ * of this is in memory only, so hints from an earlier boot count as old.
  */
 final class HintFences {
     /**
@@ -62,7 +62,7 @@ final class HintFences {
         }
     }
 
-    /** Whether the hint for the key was taken in this run, under this fence or higher ones. */
+    /** Whether the hint for the key was taken in this boot, under this fence or higher ones. */
     boolean isAtLeast(Key key, PurgeFence fence) {
         HintFence known = hints.get(key);
         return known != null && known.fence.isAtLeast(fence);

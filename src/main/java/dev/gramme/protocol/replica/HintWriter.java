@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the hints that this node keeps for other owners (DeCandia et al. 2007, 4.6). A hint is normally the whole
  * state of a key. If this node owns the key too, the hint is only a <i>pointer</i>: an empty state that means "send
- * that owner my own copy".
+ * that owner my own replica".
  *
  * <p>A change of the ring can turn a fallback into an owner, or the reverse. So a new hint continues the existing one:
  * a hint with a state keeps having one, and a pointer to data that this node no longer owns becomes a state.
@@ -95,7 +95,7 @@ final class HintWriter {
     }
 
     /**
-     * Replaces the hint for {@code owner} with hints for {@code recipients}, in one log record. If this node is a
+     * Replaces the hint for {@code owner} with hints for {@code recipients}, in one log entry. If this node is a
      * recipient, it merges the state.
      */
     void reassign(int partition, Key key, NodeId owner, VersionSet hint, List<NodeId> recipients, EventContext event) {
@@ -107,7 +107,7 @@ final class HintWriter {
         List<Mutation> mutations = new ArrayList<>(recipients.size() + 1);
         for (NodeId recipient : state.isEmpty() ? List.<NodeId>of() : recipients) {
             if (!recipient.equals(self)) {
-                // A pointer is enough if this node's own copy has the state, already or by the merge below.
+                // A pointer is enough if this node's own replica has the state, already or by the merge below.
                 boolean pointerSuffices = owned && (pointer || recipients.contains(self));
                 mutations.add(setHint(partition, key, recipient, state, pointerSuffices, clusterState.policy(key)));
                 out.count(MetricEvent.HINT_STORED);

@@ -121,7 +121,7 @@ final class ListResponder {
         }
     }
 
-    /** Lists the items of a DynamoDB table in one partition that may have expired, from this node's copy alone. */
+    /** Lists the items of a DynamoDB table in one partition that may have expired, from this node's replica alone. */
     void answer(long client, ListCommand.ExpiredItems command, EventContext event) {
         int partition = command.partition();
         event.out()

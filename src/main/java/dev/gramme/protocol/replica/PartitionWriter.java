@@ -20,7 +20,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges many states from another node or a backup into this node's replica, in one log record. The result is the same
+ * Merges many states from another node or a backup into this node's replica, in one log entry. The result is the same
  * as if they had arrived one by one.
  *
  * <p>Callers wait for the returned write ids before they report the states as stored.
@@ -83,7 +83,7 @@ public final class PartitionWriter {
         return new ArrayList<>(batch.write(out));
     }
 
-    /** Collects one log record. A state that is stored already is not written again, but its write is awaited. */
+    /** Collects one log entry. A state that is stored already is not written again, but its write is awaited. */
     final class Batch {
         private final List<Mutation> mutations = new ArrayList<>();
         private final Set<WriteId> pendingWrites = new LinkedHashSet<>();

@@ -61,7 +61,8 @@ public final class PeerRequestHandler {
             return;
         }
         // A strict read names a ring for which this node may not answer, so its answer must not count for the quorum.
-        // Refuse it, unless this copy is incomplete: that answer does not count anyway, and its data is still useful.
+        // Refuse it, unless this replica is incomplete: that answer does not count anyway, and its data is still
+        // useful.
         if (message.ring() != 0
                 && !readResult.incomplete()
                 && !clusterState.view().topology().mayAnswerFor(self, partition, message.ring())) {

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The protocol handles one event at a time, such as a message or a timer tick. The stores show a write only after
  * the event that asked for it, but one event may write the same key twice. So this view remembers the writes of the
  * current event and shows them to the reads that follow. It also knows the last pending write of each location, because
- * a duplicate is not written again, and may be acknowledged only when the first copy is durable.
+ * a duplicate is not written again, and may be acknowledged only when the original is durable.
  */
 public final class PendingStateView {
     private static final int MAX_FAILED_WRITES = 16_384;
@@ -235,7 +235,7 @@ public final class PendingStateView {
         return endedWrites;
     }
 
-    /** Whether the key's state was durable at {@code mark}, and has not been written since. May wrongly say no. */
+    /** Whether the key's state was durable at {@code sequence}, and has not been written since. May wrongly say no. */
     boolean isDurableSince(long sequence, Key key) {
         return lastEnded[slotOf(key)] <= sequence && pendingWrite(key, null) == null && isStored(key, null);
     }

@@ -36,7 +36,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copies of the keys in the partitions of one data loop: the states that it holds as an owner, and the
+ * This node's replica of the keys in the partitions of one data loop: the states that it holds as an owner, and the
  * hints that it keeps for other owners.
  *
  * <p>This class decides whether a write is stored as an owner or as a hint, and which {@linkplain PurgeFences purge
@@ -111,12 +111,12 @@ public final class Replica implements LocalReplica {
         stateView.eventBegins();
     }
 
-    /** The keys for which this replica has created a version in this run. */
+    /** The keys for which this replica has created a version in this boot. */
     public MintedKeys mintedKeys() {
         return currentBootDots.keys();
     }
 
-    /** Returns the part of {@code state} that this replica created in this run. */
+    /** Returns the part of {@code state} that this replica created in this boot. */
     public VersionSet mintedInThisBoot(VersionSet state) {
         return state.restrictedTo(currentBootDots::contains);
     }
@@ -270,7 +270,7 @@ public final class Replica implements LocalReplica {
         return PurgeFence.min(found, fences.promisedFence(target.partition()));
     }
 
-    /** Whether the hints for the key were taken in this run, under this fence or higher ones. */
+    /** Whether the hints for the key were taken in this boot, under this fence or higher ones. */
     public boolean isHintFenceAtLeast(Key key, PurgeFence fence) {
         return hintFences.isAtLeast(key, fence);
     }
@@ -341,7 +341,7 @@ public final class Replica implements LocalReplica {
     /**
      * Merges as an owner, and returns what {@link #merge} does.
      *
-     * @param pointer a hint for another owner, to write in the same log record; null for none
+     * @param pointer a hint for another owner, to write in the same log entry; null for none
      */
     private @Nullable WriteId mergeOwned(
             int partition,
@@ -354,13 +354,13 @@ public final class Replica implements LocalReplica {
         VersionSet owned = stateView.owned(partition, key);
         VersionSet merged = stateMerger.absorb(owned, key, state, event);
         Mutation.SetState change = new Mutation.SetState(partition, key, merged);
-        List<Mutation> strays = UnorderedWrites.save(self, change, List.of(owned, state), event.cluster(), out);
+        List<Mutation> unordered = UnorderedWrites.save(self, change, List.of(owned, state), event.cluster(), out);
         // Nothing is new. The caller must still wait if an earlier write of this state is not durable yet.
-        if (owned.equals(merged) && pointer == null && strays.isEmpty() && stateView.isStored(key, null)) {
+        if (owned.equals(merged) && pointer == null && unordered.isEmpty() && stateView.isStored(key, null)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
             return stateView.pendingWrite(key, null);
         }
-        List<Mutation> logEntry = new ArrayList<>(strays);
+        List<Mutation> logEntry = new ArrayList<>(unordered);
         StateDelta logged = delta != null && merged.equals(state) ? delta : StateDeltas.ofDocument(owned, merged);
         logEntry.add(new Mutation.SetState(partition, key, merged, logged));
         if (pointer != null) {
@@ -410,7 +410,7 @@ public final class Replica implements LocalReplica {
     }
 
     /**
-     * Replaces the hint for {@code owner} with hints for {@code recipients}, in one log record. If this node is a
+     * Replaces the hint for {@code owner} with hints for {@code recipients}, in one log entry. If this node is a
      * recipient, it merges the state.
      *
      * @param hint the hint's state; empty if it points to this node's own state

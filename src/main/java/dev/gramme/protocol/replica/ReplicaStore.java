@@ -195,7 +195,7 @@ public interface ReplicaStore {
 
     UnreadableFiles unreadableFiles();
 
-    FileTransferStore bulk();
+    FileTransferStore fileTransfers();
 
     /** Whether the disk accepts writes now. */
     boolean isWritable();

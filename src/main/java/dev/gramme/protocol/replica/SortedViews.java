@@ -213,7 +213,7 @@ public final class SortedViews {
         return true;
     }
 
-    /** Must be called with each log record of the loop, in the event that writes it. */
+    /** Must be called with each log entry of the loop, in the event that writes it. */
     public void written(List<Mutation> logEntry, long wallMillis) {
         if (byUse.isEmpty()) {
             return;
@@ -231,7 +231,9 @@ public final class SortedViews {
         }
     }
 
-    /** Must be called when the store may differ from what was {@link #written}: after a bulk copy or a failed write. */
+    /**
+     * Must be called when the store may differ from what was {@link #written}: after a file transfer or a failed write.
+     */
     public void dropAll() {
         List.copyOf(byUse).forEach(this::drop);
     }

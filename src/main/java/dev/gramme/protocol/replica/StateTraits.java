@@ -9,8 +9,8 @@ import dev.gramme.model.version.VersionSet;
 import java.util.BitSet;
 
 /**
- * Sums up many states, so that the receiver of a bulk copy can {@linkplain FileTransferStore.Filter#keepsAll accept them}
- * without reading them. Large runs store it, since format 17 of the data directory. Not thread-safe.
+ * Sums up many states, so that the receiver of a file transfer can {@linkplain FileTransferStore.Filter#keepsAll accept
+ * them} without reading them. Large SSTables store it, since format 17 of the data directory. Not thread-safe.
  */
 public final class StateTraits {
     /** Actors are hashed into this many bits. */

@@ -24,16 +24,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Keeps stray writes from being dropped. A <em>stray write</em> is a plain write to a strong bucket, taken by a member
- * that had not heard that the bucket is strong. The key's first proposer adopts it if it finds it, and otherwise it
- * loses against what the owners have agreed on. A node at which it meets a proposed state saves a copy in {@link
- * #BUCKET}. It does so even if that state adopts the write, because the proposal may yet lose against a rival.
+ * Keeps unordered writes from being dropped. An <em>unordered write</em> is a plain write to a strong bucket, taken by
+ * a member that had not heard that the bucket is strong. The key's first proposer adopts it if it finds it, and
+ * otherwise it loses against what the owners have agreed on. A node at which it meets a proposed state saves a copy in
+ * {@link #BUCKET}. It does so even if that state adopts the write, because the proposal may yet lose against a rival.
  *
  * <p>A member that was down while the bucket was emptied returns with deleted values. These are not copied, because
- * each proposal carries the key's {@linkplain Register#preConsensusHistory plain past}. Times could not tell the two apart: a
- * cut-off member may have acknowledged a write long before the bucket became strong.
+ * each proposal carries the key's {@linkplain Register#preConsensusHistory pre-consensus history}. Times could not tell
+ * the two apart: a cut-off member may have acknowledged a write long before the bucket became strong.
  *
- * <p>A copy's name is chosen to lie in the partition of the original. So it can be written in the same log record, as
+ * <p>A copy's name is chosen to lie in the partition of the original. So it can be written in the same log entry, as
  * hints for the other owners, and needs neither a read nor a delivery of its own. All nodes make the same copy of a
  * version, so duplicates merge.
  */
@@ -53,8 +53,8 @@ public final class UnorderedWrites {
     private UnorderedWrites() {}
 
     /**
-     * Adds the plain past to a proposal that follows {@code latest}. Recording it waits until all members are known to
-     * support it, and it is dropped only if one is known not to.
+     * Adds the pre-consensus history to a proposal that follows {@code latest}. Recording it waits until all members
+     * are known to support it, and it is dropped only if one is known not to.
      */
     public static VersionSet rememberingPreConsensusHistory(VersionSet proposal, VersionSet latest, ClusterView view) {
         boolean isSupported =
@@ -65,7 +65,7 @@ public final class UnorderedWrites {
     }
 
     /**
-     * Returns the mutations that save the stray writes among {@code inputs}, for the log record of {@code result}.
+     * Returns the mutations that save the unordered writes among {@code inputs}, for the log entry of {@code result}.
      *
      * @param inputs the states that {@code result} merges or replaces
      */
@@ -96,9 +96,9 @@ public final class UnorderedWrites {
     }
 
     private static boolean isOverruledDelete(Version unordered, Mutation.SetState result, ClusterState cluster) {
-        // A plain tombstone has lost against an agreed value. It is a stray delete only if it was written after the
-        // bucket became strong. That excludes the deletes that emptied the bucket beforehand, and the placeholder that
-        // carries a promise for an unwritten key, whose time is 0.
+        // A plain tombstone has lost against an agreed value. It is an unordered delete only if it was written after
+        // the bucket became strong. That excludes the deletes that emptied the bucket beforehand, and the placeholder
+        // that carries a promise for an unwritten key, whose time is 0.
         return !result.state().values().isEmpty()
                 && unordered.time() > cluster.bucket(result.key().bucket()).timeOf(BucketProperty.POLICY);
     }
@@ -160,8 +160,8 @@ public final class UnorderedWrites {
     }
 
     /**
-     * Merges two states for a hint. A stray write stays in place of a proposed state, because the hint may be its only
-     * copy, whereas a majority of the owners has whatever was agreed on.
+     * Merges two states for a hint. An unordered write stays in place of a proposed state, because the hint may be its
+     * only copy, whereas a majority of the owners has whatever was agreed on.
      */
     static VersionSet mergeHints(VersionSet one, VersionSet other) {
         if (Register.isProposed(one) && Register.hasPlainValue(other)) {

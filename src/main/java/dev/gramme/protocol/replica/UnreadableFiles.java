@@ -29,7 +29,7 @@ public interface UnreadableFiles {
     boolean contains(int partition);
 
     /**
-     * Marks the partition incomplete, and then replaces its file by the records that can be read. Waits for the disk.
+     * Marks the partition incomplete, and then replaces its file by the rows that can be read. Waits for the disk.
      *
      * @return false, with nothing changed, if a last retry succeeds, or if the disk fails as a whole
      * @throws StoreBrokenException if the file can't be replaced now

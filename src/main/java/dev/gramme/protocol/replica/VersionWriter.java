@@ -76,7 +76,7 @@ final class VersionWriter {
     WriteResult put(PutCommand command, WriteTarget target, PurgeFence fence, EventContext event) {
         boolean isMerged = event.cluster().policy(command.key()) == ConflictPolicy.MERGE;
         // A reminder only says that another coordinator was sent this put too, and must never make a version. If the
-        // key no longer knows the first copy, the put below would write it again, so refuse.
+        // key no longer knows the first duplicate, the put below would write it again, so refuse.
         if (command.options().duplicate() == RequestOptions.Duplicate.REMINDER
                 && !isMerged
                 && retried(command, held(target)) == null) {
@@ -279,14 +279,14 @@ final class VersionWriter {
 
     /**
      * Expired siblings do not count. The next write replaces them, so that every replica drops them for the same
-     * reason. Under last-write-wins they stay, and still beat earlier versions: a late copy must not replace them.
+     * reason. Under last-write-wins they stay, and still beat earlier versions: a late duplicate must not replace them.
      */
     private static CausalContext withExpired(PutCommand command, VersionSet before, Now now) {
         return command.seen().withDots(before.expired(now.confirmedMillis()));
     }
 
     /**
-     * Stores the state as this node's own if it is an owner, and otherwise as a hint. The same log record has hints for
+     * Stores the state as this node's own if it is an owner, and otherwise as a hint. The same log entry has hints for
      * the owners that have no other fallback.
      */
     private WriteId store(

@@ -1,5 +1,5 @@
 /**
- * Stores one node's copies of keys: merges the states that other nodes send, answers reads, and creates new versions
+ * Stores one node's replicas of keys: merges the states that other nodes send, answers reads, and creates new versions
  * (DeCandia et al. 2007, 4.3 to 4.5; Almeida et al. 2014).
  *
  * <p><b>Example.</b> n1, n2 and n3 own the key {@code cart}. n1 coordinates a put of "milk": it mints the dot (n1, 5),

@@ -31,7 +31,7 @@ public final class RestoredVersions {
     private static final String WRITTEN = "written";
 
     /**
-     * The size of the mark that a restored version has in place of its idempotency key: a zero byte, with which no
+     * The size of the marker that a restored version has in place of its idempotency key: a zero byte, with which no
      * client's key can begin, and the time of the write.
      */
     private static final int MARKER_BYTES = 1 + Long.BYTES;

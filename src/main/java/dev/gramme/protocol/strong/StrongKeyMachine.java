@@ -159,7 +159,7 @@ public final class StrongKeyMachine {
     /**
      * Applies a command, unless it is a write that the key may have applied and forgotten.
      *
-     * @param dateMillis no copy of the command was carried out before this time. A date far in the future proves
+     * @param dateMillis no duplicate of the command was carried out before this time. A date far in the future proves
      *     nothing, and counts as old
      * @param proposed receives the command's answer, and has those of its earlier proposals
      */
@@ -202,9 +202,9 @@ public final class StrongKeyMachine {
     }
 
     /**
-     * Whether a command may be applied although it is so old that the key may have forgotten an earlier copy of it.
-     * Locks, releases, trims and restores are safe to repeat. A background delete may look old only because it is
-     * backdated. If the version that it deletes is still the current one, no copy of it has acted.
+     * Whether a command may be applied although it is so old that the key may have forgotten an earlier duplicate of
+     * it. Locks, releases, trims and restores are safe to repeat. A background delete may look old only because it is
+     * backdated. If the version that it deletes is still the current one, no duplicate of it has acted.
      */
     private boolean isSafeWhenLate(PutCommand command) {
         if (command.action() instanceof Action.Put put && put.content().tombstone()) {
@@ -301,8 +301,8 @@ public final class StrongKeyMachine {
     }
 
     /**
-     * Restores an ended transaction record. It replaces a tombstone of any age, because that only says that one attempt
-     * was aborted. If the key has a transaction record without an expiry, an attempt is still running and must end
+     * Restores an ended transaction status. It replaces a tombstone of any age, because that only says that one attempt
+     * was aborted. If the key has a transaction status without an expiry, an attempt is still running and must end
      * first, so the outcome is {@link #LOCKED}.
      */
     private PutOutcome restoreTransaction(Version ended) {
@@ -413,7 +413,7 @@ public final class StrongKeyMachine {
     }
 
     /**
-     * Remembers the refusal. Another owner may still have a copy of the request, which must not succeed after the
+     * Remembers the refusal. Another owner may still have a duplicate of the request, which must not succeed after the
      * client was told that it has failed.
      */
     private PutOutcome refuse(PutCommand command, ProposedAnswers proposed, RefusedChangeException why) {
@@ -428,7 +428,7 @@ public final class StrongKeyMachine {
                 answer);
         if (!hasValue()) {
             // The key has no value, so the refusal is remembered with a tombstone. If that is old, a purge could soon
-            // remove both, and a late copy of the request could succeed. So date the tombstone to now.
+            // remove both, and a late duplicate of the request could succeed. So date the tombstone to now.
             current = new Version(
                     current.dot(),
                     Math.max(current.time(), HybridLogicalClock.firstOf(wallMillis)),

@@ -40,7 +40,7 @@
  * request that two owners carry out, or that a client repeats, has one result.
  *
  * <p>A busy key remembers a request for 15 seconds, but deadlines are longer and processes pause. So a write carries
- * its date, and a proposer applies it only if the key can't have forgotten a copy since then.
+ * its date, and a proposer applies it only if the key can't have forgotten a duplicate since then.
  *
  * <p>A {@linkplain dev.gramme.protocol.transaction transaction} may lock a key. The lock is part of the accepted state.
  * Writes that meet it wait at the proposer, and the key does not remember that they did. So a write that still waits
@@ -48,26 +48,26 @@
  *
  * <h2>Large states</h2>
  *
- * <p>A promise or a lock changes only a few bytes of a state that may have megabytes. So an Accept and a log record
+ * <p>A promise or a lock changes only a few bytes of a state that may have megabytes. So an Accept and a log entry
  * carry a {@linkplain dev.gramme.protocol.message.StateDelta delta}, and a repeated Accept only names its state. An
  * owner rebuilds the whole state and checks its digest before it votes, so the rules above are unchanged. An owner that
  * lacks the base gets the whole state: from the round, or from {@link LaggingOwners} if that is decided already.
  *
- * <h2>Copies</h2>
+ * <h2>States from outside a round</h2>
  *
  * <p>The {@linkplain dev.gramme.model.version.Register ballots} are part of a key's state. Exchanges and transfers
  * merge such states like all others: the value that was accepted at the higher ballot stays, and so does the higher
- * promise. A copy is not a vote: if its ballot is below a promise, no read treats it as decided.
+ * promise. Such a state is not a vote: if its ballot is below a promise, no read treats it as decided.
  *
- * <p>A backup is not such a copy, because its ballots may come from another cluster. A restore is a command like any
+ * <p>A backup is not such a state, because its ballots may come from another cluster. A restore is a command like any
  * write, and {@link RestoredVersions} decides it.
  *
  * <h2>Members that have missed a change of the bucket</h2>
  *
  * <p>A member may not have heard that a bucket has become strong. The others refuse its plain writes, and one that it
- * stores alone is a {@linkplain dev.gramme.protocol.replica.UnorderedWrites stray write}. A member may also have missed the
- * beginning of a <em>history</em>, the change stream with every write to a bucket. {@link HistoryLeases} keep it from
- * proposing writes that the stream would lack.
+ * stores alone is a {@linkplain dev.gramme.protocol.replica.UnorderedWrites unordered write}. A member may also have
+ * missed the beginning of a <em>history</em>, the change stream with every write to a bucket. {@link HistoryLeases}
+ * keep it from proposing writes that the stream would lack.
  *
  * <h2>Lost disks</h2>
  *
@@ -95,7 +95,7 @@
  * old ones had. If the set of owners shrinks, each of the new owners takes the values and promises of all remaining
  * old ones. Half of the old owners include one of every majority, so the other half may be removed by force.
  *
- * <p>A new owner votes before it has the copy, because the old majority knows what it lacks. If its partition is
+ * <p>A new owner votes before it has the partition, because the old majority knows what it lacks. If its partition is
  * incomplete, its vote counts only until the asking node reads from the new owners: from then on other nodes may ask
  * the new owners alone. It may also have lost votes with its disk, so it copies from all old owners, among which the
  * proposers are. An owner votes only for a node that it knows as an owner too, and that knows its newest ring.
@@ -109,7 +109,7 @@
  * <ul>
  *   <li>A disk that is rolled back while no member that could tell is reachable (see {@code controlplane.rollback}).
  *       The node has then forgotten votes without knowing it.
- *   <li>A copy of a write to a busy key that is delayed for longer than the key remembers before it has a date, or
+ *   <li>A duplicate of a write to a busy key that is delayed for longer than the key remembers before it has a date, or
  *       in a suspended machine whose monotonic clock stands still.
  *   <li>Two owners of a key that lose their data at the same time or during one change of the ring.
  *   <li>The forced removal of more than half of a key's owners.

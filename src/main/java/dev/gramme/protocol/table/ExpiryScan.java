@@ -43,9 +43,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One search for DynamoDB items whose time to live has passed, in all tables. It covers the partitions of which this
  * node is the first owner that takes deletes. A table's time to live is an attribute of its items that holds their
- * expiry time. The search lists candidates from this node's own copy, which may be outdated. So for each page, it reads
- * the items from their owners, confirms with a majority that the table still has expiry enabled, and deletes the items
- * on the condition that they are still expired.
+ * expiry time. The search lists candidates from this node's own replica, which may be outdated. So for each page, it
+ * reads the items from their owners, confirms with a majority that the table still has expiry enabled, and deletes the
+ * items on the condition that they are still expired.
  *
  * <p>It works on several partitions at once, and on more when its {@link ReclaimPace} tells it to hurry. The items of a
  * page are handled concurrently, so that they share fsyncs. Anything that fails is left to the next search, which

@@ -21,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes the steps of the purge protocol durable, for one data loop. It writes promises, purges and quarantines
  * ({@link #quarantineOutdatedData}) to the commit log, and updates {@link PartitionFences} as the writes end. Each
- * partition has at most one such log record in flight. Not thread-safe.
+ * partition has at most one such log entry in flight. Not thread-safe.
  */
 final class FenceJournal {
     enum Kind {
         PROMISE,
         PURGE,
-        /** Drops some hints, before the log record that removes the rest. */
+        /** Drops some hints, before the log entry that removes the rest. */
         DROP_HINTS,
         /** Quarantines data that may be older than a missed purge, and promises its fence. */
         QUARANTINE,
@@ -38,14 +38,14 @@ final class FenceJournal {
     }
 
     /**
-     * A log record on its way to the disk.
+     * A log entry on its way to the disk.
      *
      * @param requester the node that waits for it; null if none does
      * @param id of the requester's request; 0 if there is none
      */
     record PendingWrite(Kind kind, @Nullable NodeId requester, long id, int partition, PurgeFence fence) {}
 
-    /** Is told when a log record is durable or has failed, and then calls {@link #writeEnded}. */
+    /** Is told when a log entry is durable or has failed, and then calls {@link #writeEnded}. */
     interface Listener {
         void writeEnded(PendingWrite write, boolean durable, EventContext event);
     }
@@ -120,7 +120,7 @@ final class FenceJournal {
                 (writeId, status, event) -> listener.writeEnded(write, status == ReplicaStatus.OK, event));
     }
 
-    /** Notes that a log record is durable or has failed. */
+    /** Notes that a log entry is durable or has failed. */
     void writeEnded(PendingWrite write, boolean durable, EventContext event) {
         int p = write.partition;
         pending.remove(p);
@@ -132,7 +132,7 @@ final class FenceJournal {
             }
             case QUARANTINE -> {
                 if (!durable) {
-                    // The log has refused the record, so the outdated data is visible again. A rebuild that ran
+                    // The log has refused the entry, so the outdated data is visible again. A rebuild that ran
                     // meanwhile did not see that data, and must not make the partition complete. Try again after a
                     // pause.
                     purgeStore.quarantineFailed(p);
@@ -166,15 +166,15 @@ final class FenceJournal {
      * holds of the partition, whether it owns it or not, and the other owners send it again. It also drops hints that
      * may be older.
      *
-     * <p>One log record holds all of that, the promise and the purged fence, so it is done completely or not at all.
-     * Only if there are very many hints, most of them are dropped by earlier records; they must go in any case. One
-     * partition is handled per event, and the next one only after its record is finished: the log's queue has room for
-     * the largest record, not for one of every partition.
+     * <p>One log entry holds all of that, the promise and the purged fence, so it is done completely or not at all.
+     * Only if there are very many hints, most of them are dropped by earlier entries; they must go in any case. One
+     * partition is handled per event, and the next one only after its entry is finished: the log's queue has room for
+     * the largest entry, not for one of every partition.
      *
-     * <p>Versions that this node created in this run stay, because it may have acknowledged them and no other node need
-     * hold them. They bring nothing back. A purge removes only states that all owners confirmed before any node
-     * promised. This node's promise came before this run, or the node would remember it, and it makes no other promise
-     * until it has reacted. So no purged state contains a version of this run. The context kept with these versions
+     * <p>Versions that this node created in this boot stay, because it may have acknowledged them and no other node
+     * need hold them. They bring nothing back. A purge removes only states that all owners confirmed before any node
+     * promised. This node's promise came before this boot, or the node would remember it, and it makes no other promise
+     * until it has reacted. So no purged state contains a version of this boot. The context kept with these versions
      * covers none of the versions that are quarantined. All others that it covers were replaced, which no purge
      * changes.
      *
@@ -195,7 +195,7 @@ final class FenceJournal {
                         : choosePartition(missed, event);
         if (next != null) {
             lastPartition = next.getKey();
-            // The versions that this node has created in this run must survive the quarantine. While another thread is
+            // The versions that this node has created in this boot must survive the quarantine. While another thread is
             // still searching for them, come back with the next tick.
             if (purgeStore.holds(lastPartition) && !purgeStore.findOwnVersions(lastPartition, event)) {
                 remember(lastPartition, next.getValue(), event.nanos());
@@ -235,7 +235,7 @@ final class FenceJournal {
         return false;
     }
 
-    /** Whether a log record that quarantines data is on its way. It may take up much of the log's queue. */
+    /** Whether a log entry that quarantines data is on its way. It may take up much of the log's queue. */
     private boolean isQuarantining() {
         return pending.values().stream()
                 .anyMatch(write -> write.kind == Kind.QUARANTINE || write.kind == Kind.DROP_HINTS);
@@ -285,7 +285,7 @@ final class FenceJournal {
     }
 
     /**
-     * Starts the log record that quarantines the partition. Returns false if that must be tried again later: some hints
+     * Starts the log entry that quarantines the partition. Returns false if that must be tried again later: some hints
      * have to be dropped first, or the store can't be read or marked incomplete.
      */
     private boolean quarantine(int p, PurgeFence purgedFence, EventContext event) {
@@ -298,7 +298,7 @@ final class FenceJournal {
             return false;
         }
         // Before anything is removed, the partition must be marked incomplete, so that this node's answers stop
-        // counting for reads. A settled owner needs the mark even if it holds nothing.
+        // counting for reads. A settled owner needs the marker even if it holds nothing.
         if (minted == null || ((holds || topology.settled().owns(self, p)) && !purgeStore.prepareQuarantine(p))) {
             return false;
         }
@@ -319,8 +319,8 @@ final class FenceJournal {
     }
 
     /**
-     * Drops some hints in a record of their own, because not all can be dropped together with the promise. The caller
-     * tries again later: the promise must not reach the disk while an outdated hint is left.
+     * Drops some hints in a log entry of their own, because not all can be dropped together with the promise. The
+     * caller tries again later: the promise must not reach the disk while an outdated hint is left.
      */
     private void dropHintsFirst(int p, PurgeStore.HintDrops hints, Effects out) {
         if (!hints.mutations().isEmpty()) {
@@ -335,7 +335,7 @@ final class FenceJournal {
 
     /**
      * Makes the first promise of a joining node, which accepts nothing yet. The fence is one that an owner uses, so no
-     * purge has a higher one. The log record also drops or quarantines what the node still holds from an earlier
+     * purge has a higher one. The log entry also drops or quarantines what the node still holds from an earlier
      * membership. Once it is durable, the node accepts data that is not older.
      *
      * @return whether the node's data was read, which is enough work for one event

@@ -13,7 +13,7 @@ import java.util.TreeMap;
  *
  * <p>Promised fences are on the disk. A current fence above the promised one is only in memory, and a restart falls
  * back to the promise. Every node promises a fence before the owners purge. So a node that hears of a purge above its
- * promise has <i>missed</i> it, and quarantines its copy of the partition.
+ * promise has <i>missed</i> it, and quarantines its replica of the partition.
  */
 public final class PartitionFences implements PurgeFences {
     /** The promises of this node for one partition, and the limits of what it accepts there. */
@@ -28,7 +28,7 @@ public final class PartitionFences implements PurgeFences {
         /** The highest promise for a purge that may remove clients' data. Older backups are refused. */
         PurgeFence restore;
 
-        /** The fence below which data is being quarantined, by a log record that also promises it; else NONE. */
+        /** The fence below which data is being quarantined, by a log entry that also promises it; else NONE. */
         PurgeFence quarantining = PurgeFence.NONE;
         /**
          * While this node is still asking the owners for their fences, the lowest fence of a state that it merges;
@@ -181,13 +181,13 @@ public final class PartitionFences implements PurgeFences {
         state.stored = PurgeFence.max(state.stored, fence);
     }
 
-    /** Notes that data below this fence is being quarantined. It may come back until the log record is durable. */
+    /** Notes that data below this fence is being quarantined. It may come back until the log entry is durable. */
     void quarantining(int partition, PurgeFence fence) {
         states[partition].quarantining = fence;
     }
 
     /**
-     * Notes that the log record of {@link #quarantining} is finished.
+     * Notes that the log entry of {@link #quarantining} is finished.
      *
      * @param durable if false, nothing has changed
      */

@@ -5,7 +5,7 @@ import dev.gramme.model.version.RetryWindow;
 /**
  * When tombstones are purged, and how much a purge may write at once.
  *
- * <p>A node that has missed a purge quarantines the partition in one log record, which also rewrites the node's own
+ * <p>A node that has missed a purge quarantines the partition in one log entry, which also rewrites the node's own
  * recent versions and drops older hints. {@code keptBytes} limits its size.
  *
  * @param ageMillis tombstones and expired values must be this old, because a client may still retry an earlier write.
@@ -13,7 +13,7 @@ import dev.gramme.model.version.RetryWindow;
  * @param passGapMillis between two passes over the data
  * @param pageGapMillis between two pages of a pass
  * @param keptBytes the most bytes of states that stay when a partition is quarantined, and the most bytes of hints in
- *     the same log record
+ *     the same log entry
  */
 public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, long keptBytes) {
     /** As long as {@link dev.gramme.model.version.ReplacedWrites} recognises a retry. */
@@ -23,7 +23,7 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
     public static final long MAX_KEPT_BYTES = 4 << 20;
 
     /**
-     * The log record that quarantines a partition has two parts of this size, states and hints. So it takes at most a
+     * The log entry that quarantines a partition has two parts of this size, states and hints. So it takes at most a
      * third of the log's queue, unless a single state is larger.
      */
     private static final int SHARE_OF_QUEUE = 6;
@@ -46,13 +46,13 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
         }
     }
 
-    /** Limits with the largest records. */
+    /** Limits with the largest log entries. */
     public PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis) {
         this(ageMillis, passGapMillis, pageGapMillis, MAX_KEPT_BYTES);
     }
 
     /**
-     * Limits the records to what fits into the queue of a busy log. If the log refused such a log record again and
+     * Limits the log entries to what fits into the queue of a busy log. If the log refused such an entry again and
      * again, outdated data would stay in place.
      */
     public PurgeLimits withQueue(long queuedBytes) {

@@ -46,7 +46,7 @@ final class PurgeParticipant {
     private final PurgeLimits limits;
     private final ReplySender sender;
     private final FenceJournal journal;
-    /** By partition, the {@link PurgeRoundNodes#hash} of the nodes that promised before the last purge of this run. */
+    /** By partition, the {@link PurgeRoundNodes#hash} of the nodes that promised before the last purge of this boot. */
     private final Map<Integer, Long> participantHashes = new HashMap<>();
 
     /**
@@ -89,7 +89,7 @@ final class PurgeParticipant {
             }
             case PurgeRequest.Commit commit -> commit(from, commit, event);
             case PurgeRequest.Inquiry inquiry ->
-                sender.send(from, journal.witnesses().testify(inquiry));
+                sender.send(from, journal.witnesses().statusFor(inquiry));
         }
     }
 
@@ -235,7 +235,7 @@ final class PurgeParticipant {
                 && participantHashes.getOrDefault(partition, 0L) != PurgeRoundNodes.hash(view);
     }
 
-    /** Notes that a log record is durable or has failed, and replies to the leader that waits for it. */
+    /** Notes that a log entry is durable or has failed, and replies to the leader that waits for it. */
     void writeEnded(FenceJournal.PendingWrite write, boolean durable, EventContext event) {
         journal.writeEnded(write, durable, event);
         if (durable && write.requester() != null) {

@@ -32,7 +32,7 @@ public interface PurgeStore {
     /**
      * Mutations that drop hints.
      *
-     * @param mutations as many as fit into one log record
+     * @param mutations as many as fit into one log entry
      * @param complete whether these are all that must go
      */
     record HintDrops(List<Mutation> mutations, boolean complete) {}
@@ -58,7 +58,7 @@ public interface PurgeStore {
     /** Whether this node holds data of the partition as an owner does, even if it no longer owns it. */
     boolean holds(int partition);
 
-    /** Whether this node's copy of the partition is incomplete or damaged. */
+    /** Whether this node's replica of the partition is incomplete or damaged. */
     boolean isIncomplete(int partition);
 
     /** Whether the disk accepts purges and promises now, as a full one usually does. */
@@ -96,7 +96,7 @@ public interface PurgeStore {
      * Prepares this node to quarantine what it holds as an owner: marks the partition as incomplete on the disk, before
      * anything else is written, and gives the node a new actor.
      *
-     * @return false if the mark could not be written; then nothing has changed
+     * @return false if the marker could not be written; then nothing has changed
      */
     boolean prepareQuarantine(int partition);
 
@@ -117,10 +117,10 @@ public interface PurgeStore {
 
     /**
      * Returns what stays when the partition is quarantined: for each key the versions that this node created in this
-     * run, as if it had never seen others. The caller writes them after the {@link Mutation.QuarantinePartition}, in
-     * the same log record.
+     * boot, as if it had never seen others. The caller writes them after the {@link Mutation.QuarantinePartition}, in
+     * the same log entry.
      *
-     * @return as much as fits into one log record, the rest is quarantined too; null if the partition's store can't be
+     * @return as much as fits into one log entry, the rest is quarantined too; null if the partition's store can't be
      *     read now
      */
     @Nullable
@@ -139,11 +139,11 @@ public interface PurgeStore {
     void forgetHintFences();
 
     /**
-     * Returns the mutations that drop hints of the partition. Hints that point to this node's own copy are always
+     * Returns the mutations that drop hints of the partition. Hints that point to this node's own replica are always
      * dropped. The node creates no more versions under an actor whose versions were in dropped hints.
      *
-     * @param fence hints stay if they were taken in this run under this fence or a higher one
-     * @param keepOwnVersions whether versions that this node created in this run stay in the other hints
+     * @param fence hints stay if they were taken in this boot under this fence or a higher one
+     * @param keepOwnVersions whether versions that this node created in this boot stay in the other hints
      */
     HintDrops hintDrops(int partition, PurgeFence fence, boolean keepOwnVersions);
 }

@@ -77,8 +77,8 @@ final class PurgeWitnesses {
     }
 
     /**
-     * Notes that this node is about to promise the fence only because it {@linkplain Decision#KEEP keeps} its data. Such
-     * a promise is no evidence of the purge, so other nodes that ask are still told {@code MISSED}.
+     * Notes that this node is about to promise the fence only because it {@linkplain Decision#KEEP keeps} its data.
+     * Such a promise is no evidence of the purge, so other nodes that ask are still told {@code MISSED}.
      */
     void overruled(int partition, PurgeFence fence) {
         overruled.merge(
@@ -87,7 +87,7 @@ final class PurgeWitnesses {
                 (first, next) -> new Overruled(first.promised(), fence));
     }
 
-    PurgeReply.PurgeStatus testify(PurgeRequest.Inquiry inquiry) {
+    PurgeReply.PurgeStatus statusFor(PurgeRequest.Inquiry inquiry) {
         return new PurgeReply.PurgeStatus(inquiry.id(), knowledge(inquiry.partition(), inquiry.fence()));
     }
 
@@ -147,7 +147,7 @@ final class PurgeWitnesses {
         if (answers.contains(Knowledge.CARRIED_OUT) || Collections.frequency(answers, Knowledge.PROMISED) >= 2) {
             return Decision.QUARANTINE;
         }
-        // The answers do not confirm the purge, but an owner that is down still might. Wait for it, unless this copy
+        // The answers do not confirm the purge, but an owner that is down still might. Wait for it, unless this replica
         // started empty: then it is unlikely to hold purged values, so keep it without waiting.
         return silent.isEmpty() || startedEmpty.get(partition) ? Decision.KEEP : Decision.WAIT;
     }

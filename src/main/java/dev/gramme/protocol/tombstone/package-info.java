@@ -60,7 +60,7 @@
  *       members adopt it as their current fence. Each promises it once its requests with lower fences are over and it
  *       keeps no hint of the partition, nor any data of it unless it is an owner.
  *   <li><b>Purge.</b> Each owner forgets the confirmed keys that have not changed since, and raises its purged fence,
- *       in one log record.
+ *       in one log entry.
  * </ol>
  *
  * <p>After step 2 everything that began before the round is over. Its leftovers carry a lower fence: owners that have
@@ -85,20 +85,20 @@
  * <p>Owners purge only what every member has promised. If a node hears of a purge that it never promised, its disk is
  * new or was restored to an earlier state, or the node was not a member then. So it may hold older copies of purged
  * keys. A member first asks the owners ({@link PurgeWitnesses}), and keeps its data unless they confirm the purge.
- * Otherwise, in one log record, the node
+ * Otherwise, in one log entry, the node
  *
  * <ul>
  *   <li>quarantines all that it holds of the partition, whether it owns it or not, except versions that it created
- *       itself in this run;
- *   <li>drops the hints that may be older than the purge, and keeps those that it took in this run under that fence or
+ *       itself in this boot;
+ *   <li>drops the hints that may be older than the purge, and keeps those that it took in this boot under that fence or
  *       a higher one;
  *   <li>promises the fence, and takes it as its purged fence if it owns the partition.
  * </ul>
  *
  * <p>An owner's partition is then {@linkplain dev.gramme.protocol.core.replica.IncompletePartitions incomplete} until
- * it has been compared with all other owners. The record is small enough for the queue of a busy log; where more hints
- * must go, the first of them are dropped by records of their own. If the log refuses the record, the data is visible
- * again and the node retries after a second, without delaying other partitions.
+ * it has been compared with all other owners. The log entry is small enough for the queue of a busy log; where more
+ * hints must go, the first of them are dropped by entries of their own. If the log refuses the entry, the data is
+ * visible again and the node retries after a second, without delaying other partitions.
  *
  * <p>A crash can bring dropped hints back. So a node promises nothing for a partition until every drop of a hint is on
  * its disk. If the log has refused one, the node waits for a checkpoint that began afterwards.
@@ -146,10 +146,10 @@
  *   <li><b>An owner that loses its partition between promise and purge.</b> If it promised a fence, missed the purge,
  *       lost the partition's file and was filled again, it still accepts an old copy that was on its way all that time.
  *   <li><b>Many own writes.</b> A node that quarantines a partition keeps at most 4,096 keys, or 4 MiB, of what it
- *       wrote in this run; less with a small heap. The rest is quarantined too.
- *   <li><b>Versions of one actor from two runs.</b> If a version of this run is a sibling of one that the same actor
- *       created in an earlier run, no context can tell them apart, and both are quarantined.
- *   <li><b>A write without a context while a partition is being quarantined.</b> If the log then refuses the record,
+ *       wrote in this boot; less with a small heap. The rest is quarantined too.
+ *   <li><b>Versions of one actor from two boots.</b> If a version of this boot is a sibling of one that the same actor
+ *       created in an earlier boot, no context can tell them apart, and both are quarantined.
+ *   <li><b>A write without a context while a partition is being quarantined.</b> If the log then refuses the log entry,
  *       this write replaces what the node held of the key before. Versions that only this node had acknowledged (W =
  *       1), and those beyond the limits above, are lost.
  * </ul>

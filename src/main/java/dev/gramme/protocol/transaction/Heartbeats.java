@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 
 /**
  * Tracks which transactions some node is working on. Locks that stay for long look abandoned, so other nodes would
- * start a {@link Recovery} and read the transaction record, which may hold megabytes of new values. To spare them that,
- * each node regularly sends all members the list of its long-running attempts. A lock or a transaction record is
+ * start a {@link Recovery} and read the transaction status, which may hold megabytes of new values. To spare them that,
+ * each node regularly sends all members the list of its long-running attempts. A lock or a transaction status is
  * <em>covered</em> while such a list names it, or this node works on it.
  *
  * <p>A heartbeat only saves others the work. It is not a lease, and safety does not depend on it. It lapses unless it
@@ -74,14 +74,14 @@ final class Heartbeats {
         }
     }
 
-    /** Covers the record, and the locks of one attempt. Those of earlier attempts are left to recovery. */
+    /** Covers the status, and the locks of one attempt. Those of earlier attempts are left to recovery. */
     Heartbeat forCoordinator(Bytes transaction, Dot attempt) {
         return add(new Heartbeat(new Attempt(transaction, attempt), RENEWAL_MILLIS));
     }
 
     /**
-     * Covers the record and all locks. It is announced with the next tick, because the record's other replicas wait
-     * only briefly before they start recoveries of their own.
+     * Covers the status and all locks. It is announced with the next tick, because the other replicas of the status
+     * wait only briefly before they start recoveries of their own.
      */
     Heartbeat forRecovery(Bytes transaction) {
         announceNanos = Long.MIN_VALUE;

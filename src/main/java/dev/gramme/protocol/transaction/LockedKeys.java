@@ -37,7 +37,7 @@ final class LockedKeys {
      */
     private static final int MAX_BYTES_AT_ONCE = 4 << 20;
 
-    /** The outcomes for the client, and the record that makes them true. */
+    /** The outcomes for the client, and the status that makes them true. */
     record Result(List<PutOutcome> outcomes, TransactionStatus status) {}
 
     /** @param lock the id of the lock, which its release must name, and which becomes the id of the new version */
@@ -118,7 +118,10 @@ final class LockedKeys {
         return needsValue(operation) && held.containsKey(operation.key()) ? oldBytes(operation.key()) : 0;
     }
 
-    /** Estimates the memory for the values, as far as the locks have shown them. The record copies each new value. */
+    /**
+     * Estimates the memory for the values, as far as the locks have shown them. The status has a copy of each new
+     * value.
+     */
     long memoryBytes() {
         long written = inKeyOrder.stream()
                 .filter(Transaction.Operation::writes)
@@ -132,7 +135,7 @@ final class LockedKeys {
 
     /**
      * Carries out each command on the value that its key has, by the same code as outside a transaction. If any command
-     * fails, the record has no writes at all. Nothing is stored yet: the caller commits by writing the record.
+     * fails, the status has no writes at all. Nothing is stored yet: the caller commits by writing the status.
      *
      * @param attempt the id of the current attempt
      */

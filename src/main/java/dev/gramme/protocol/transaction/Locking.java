@@ -49,7 +49,7 @@ final class Locking {
     private final long deadlineNanos;
     private final Listener listener;
 
-    /** The hybrid logical time at which the run began. The oldest transaction gets a contended lock first. */
+    /** The hybrid logical time at which the job began. The oldest transaction gets a contended lock first. */
     private final long beganTime;
 
     private Dot attempt = Register.NEVER_WRITTEN;

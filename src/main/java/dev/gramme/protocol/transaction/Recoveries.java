@@ -14,7 +14,7 @@ import java.util.TreeMap;
 
 /**
  * Decides which node cleans up after a transaction whose coordinator has failed. It forwards the reports of the
- * {@link Sweep} to the owners of the transaction record, and at those it keeps one {@link Recovery} for each
+ * {@link Sweep} to the owners of the transaction status, and at those it keeps one {@link Recovery} for each
  * transaction.
  *
  * <p>A node that works on a transaction says so in {@link Heartbeats}, and the others then leave it alone. The owners
@@ -51,12 +51,13 @@ final class Recoveries {
     }
 
     /**
-     * Takes a report of this node's sweep. This node settles it if it owns the transaction's record, or if no owner
+     * Takes a report of this node's sweep. This node settles it if it owns the transaction's status, or if no owner
      * can. A lock is also passed to the other owners, unless a heartbeat shows that some node is at work on it.
      */
     void foundHere(LockedKey locked) {
         List<NodeId> owners = ownersOfStatusKey(locked);
-        // An unfinished record is reported like a lock. It is not passed on, because each owner watches its own copy.
+        // An unfinished status is reported like a lock. It is not passed on, because each owner watches its own
+        // replica.
         boolean isStatusKey = TransactionStatus.isAt(locked.key());
         if (isStatusKey || owners.isEmpty() || owners.contains(self)) {
             take(locked);
@@ -92,7 +93,7 @@ final class Recoveries {
     }
 
     /**
-     * Returns the owners of the transaction's record that may answer, without those of a version that has no
+     * Returns the owners of the transaction's status that may answer, without those of a version that has no
      * heartbeats.
      */
     private List<NodeId> ownersOfStatusKey(LockedKey locked) {

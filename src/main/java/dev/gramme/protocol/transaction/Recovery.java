@@ -18,11 +18,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cleans up after one transaction whose locks have been reported as overdue. It reads the transaction record:
+ * Cleans up after one transaction whose locks have been reported as overdue. It reads the transaction status:
  *
  * <ul>
- *   <li>If that is decided, it sends the releases, and ends the record.
- *   <li>If it is open and a report names that attempt, it aborts the attempt by deleting the record.
+ *   <li>If that is decided, it sends the releases, and ends the status.
+ *   <li>If it is open and a report names that attempt, it aborts the attempt by deleting the status.
  *   <li>If it has ended or is missing, only locks are left over.
  * </ul>
  *
@@ -51,21 +51,21 @@ final class Recovery {
     private final ByteBudget.Share memory;
     private final Runnable onMemoryFreed;
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
-    /** The overdue locks that are still to be settled. An unfinished record is reported as a lock on its own key. */
+    /** The overdue locks that are still to be settled. An unfinished status is reported as a lock on its own key. */
     private final Set<LockedKey> reported = new LinkedHashSet<>();
 
     /** The locks whose releases have succeeded, so that a further try skips them. Used only for lookups. */
     private final Set<Dot> released = new HashSet<>();
 
     /**
-     * The locks that were reported before the record was read. Only these may be dropped: a lock that is reported later
+     * The locks that were reported before the status was read. Only these may be dropped: a lock that is reported later
      * may belong to a new, live attempt, of which that read says nothing.
      */
     private List<LockedKey> judged = List.of();
 
     private State state = State.WAITING;
     /**
-     * The decided record, kept so that a further try need not read its values again; null if the next try must read.
+     * The decided status, kept so that a further try need not read its values again; null if the next try must read.
      */
     private TransactionStatus.@Nullable Stored decided;
 
@@ -96,7 +96,7 @@ final class Recovery {
      * Adds an overdue lock, unless a heartbeat covers it. During a try, this recovery's own heartbeat covers
      * everything, so that check is skipped.
      *
-     * @param turnMillis how long to leave the transaction to the record's owners that come before this node
+     * @param turnMillis how long to leave the transaction to the owners of the status that come before this node
      */
     void report(LockedKey locked, long turnMillis) {
         if (!heartbeats.cover(locked) || state == State.WORKING) {
@@ -168,7 +168,7 @@ final class Recovery {
             dropLocks();
         } else {
             // The abort has failed, perhaps because the coordinator has just committed. Dropping the locks would then
-            // lose its writes, so leave them, and read the record again in the next try.
+            // lose its writes, so leave them, and read the status again in the next try.
             failed(outcome);
         }
     }
@@ -209,11 +209,11 @@ final class Recovery {
         long nowNanos = node.now().nanos();
         pauses.failed(nowNanos);
         forgetNanos = node.nanosIn(FORGET_MILLIS);
-        // The try may have timed out on a large record, whose size is unknown until it has arrived. With the same
+        // The try may have timed out on a large status, whose size is unknown until it has arrived. With the same
         // timeout every try would, so the next one gets twice the time that this one took.
         timeoutMillis = Math.max(
                 RequestOptions.DEFAULT_TIMEOUT_MILLIS, 2 * (nowNanos - beganNanos) / EventContext.NANOS_PER_MILLI);
-        // Keep a decided record for the next try, unless its memory would stop other recoveries from starting.
+        // Keep a decided status for the next try, unless its memory would stop other recoveries from starting.
         if (decided == null || memory.crowdsOut(Transaction.MAX_BYTES)) {
             forgetStatus();
         }

@@ -14,7 +14,7 @@ import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.StateCodec;
 
 /**
- * The stored form of a {@link PutOutcome} in a {@link TransactionStatus}. Records have no format number, and every
+ * The stored form of a {@link PutOutcome} in a {@link TransactionStatus}. Statuses have no format number, and every
  * release reads them from replicas and backups. So this layout is frozen, however the outcomes in messages change.
  */
 final class StoredOutcome {

@@ -31,7 +31,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects transactions whose coordinator has failed. It watches the locks and the open or decided transaction records
+ * Detects transactions whose coordinator has failed. It watches the locks and the open or decided transaction statuses
  * that one data loop stores, and reports those that stay for too long, for a {@link Recovery}.
  *
  * <p>Each watched key has a marker (a <em>note</em>) in the outbox, which is written and dropped atomically with the
@@ -47,7 +47,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
      */
     private static final int TIMEOUT_ROUND_TRIPS = 8;
 
-    /** An open record gets this much more time: its transaction may only be queued for a key, and blocks no other. */
+    /** An open status gets this much more time: its transaction may only be queued for a key, and blocks no other. */
     private static final int QUEUE_MILLIS = 3_000;
 
     /** Further keys are found in the outbox later. */
@@ -96,24 +96,24 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         return TIMEOUT_MILLIS + (long) TIMEOUT_ROUND_TRIPS * sites.roundTripMillis();
     }
 
-    /** Returns the lock of a state; null if it has none. An unfinished record counts as a lock on itself. */
+    /** Returns the lock of a state; null if it has none. An unfinished status counts as a lock on itself. */
     public static @Nullable KeyLock unfinished(Key key, VersionSet state) {
-        // Only ended records have an expiry. A real lock names its attempt and has a dot of its own. For a transaction
-        // record, the dot of its version stands for both.
+        // Only ended statuses have an expiry. A real lock names its attempt and has a dot of its own. For a transaction
+        // status, the dot of its version stands for both.
         Version status = key.bucket().equals(Catalogue.TRANSACTIONS) ? state.latestValue() : null;
         return status == null || status.content().expiresMillis() != 0
                 ? Register.of(state).lock()
                 : new KeyLock(key.name(), status.dot(), status.dot());
     }
 
-    /** Whether this is the record of a transaction that is decided, and may not have written all its keys yet. */
+    /** Whether this is the status of a transaction that is decided, and may not have written all its keys yet. */
     public static boolean isDecision(Key key, VersionSet state) {
         return TransactionStatus.isAt(key)
                 && state.latestValue() instanceof Version status
                 && TransactionStatus.stateOf(status.content()) == TransactionStatus.State.DECIDED;
     }
 
-    /** Whether one of the watched keys is such a record, or has not been read yet. */
+    /** Whether one of the watched keys is such a status, or has not been read yet. */
     public boolean mayKnowDecision() {
         return watched.values().stream().anyMatch(each -> each.isDecision || each.lock == null);
     }
@@ -124,7 +124,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
                 FieldCodec.writeKey(new ByteWriter(64), key).toBytes());
     }
 
-    /** Only strong keys, whose states have a register, can hold locks or transaction records. */
+    /** Only strong keys, whose states have a register, can hold locks or transaction statuses. */
     @Override
     public boolean isInterestedIn(Mutation.SetState set, ClusterState cluster) {
         return set.state().register() != null;

@@ -15,7 +15,7 @@ import java.util.List;
 /**
  * A client's request to read and write several strong keys atomically, with the types of its possible answers.
  *
- * @param name the key of its transaction record, normally derived from the client's idempotency key. Requests with the
+ * @param name the key of its transaction status, normally derived from the client's idempotency key. Requests with the
  *     same name have one outcome
  * @param digest a hash of the request, which tells a retry from another request with the same name
  * @param operations on different keys of strong buckets
@@ -25,7 +25,7 @@ public record Transaction(
         Bytes name, Bytes digest, List<Operation> operations, int timeoutMillis, long rememberedMillis) {
     public static final int MAX_OPERATIONS = 100;
 
-    /** The limit for all new values together, which the record must hold, and likewise for all that are read. */
+    /** The limit for all new values together, which the status must hold, and likewise for all that are read. */
     public static final int MAX_BYTES = 8 << 20;
 
     private static final int HASH_BYTES = 16;
@@ -51,7 +51,7 @@ public record Transaction(
      * The transaction has committed, or was refused because an operation has failed. Then nothing was written.
      *
      * @param outcomes of the operations, in their order. Every success is a {@code Written}, even that of a read
-     * @param isRepeated whether this answers a retry from the record, which omits large values and error details
+     * @param isRepeated whether this answers a retry from the status, which omits large values and error details
      */
     public record Decided(List<PutOutcome> outcomes, boolean isRepeated) implements Outcome {
         public Decided(List<PutOutcome> outcomes) {

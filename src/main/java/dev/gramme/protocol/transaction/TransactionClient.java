@@ -52,7 +52,7 @@ final class TransactionClient {
     private final LongSupplier timeoutMillis;
 
     /**
-     * @param idempotencyKeys supplies a new one for each write of a record, so that sending it again has no effect
+     * @param idempotencyKeys supplies a new one for each write of a status, so that sending it again has no effect
      * @param timeoutMillis is asked for each command
      */
     TransactionClient(
@@ -111,7 +111,7 @@ final class TransactionClient {
         });
     }
 
-    /** Reads a transaction's record. {@code then} receives null if there is none. */
+    /** Reads a transaction's status. {@code then} receives null if there is none. */
     void read(Key key, Consumer<TransactionStatus.@Nullable Stored> then, Consumer<PutOutcome> otherwise) {
         readVersion(
                 key,
@@ -120,10 +120,10 @@ final class TransactionClient {
     }
 
     /**
-     * Writes a transaction's record by compare-and-set.
+     * Writes a transaction's status by compare-and-set.
      *
-     * @param replaced the version that the record must have; null if there must be none
-     * @param rememberedMillis how long the record stays once it has ended
+     * @param replaced the version that the status must have; null if there must be none
+     * @param rememberedMillis how long the status stays once it has ended
      */
     void write(
             Key key,
@@ -135,7 +135,7 @@ final class TransactionClient {
     }
 
     /**
-     * Aborts an attempt by deleting its open record. The condition fails if the record was decided or replaced since.
+     * Aborts an attempt by deleting its open status. The condition fails if the status was decided or replaced since.
      */
     void abort(Key key, Dot attempt, Consumer<PutOutcome> then) {
         replace(key, attempt, Content.delete(), then);
@@ -147,7 +147,7 @@ final class TransactionClient {
     }
 
     /**
-     * Writes the new values of a committed transaction and unlocks its keys, by sending the releases in its record.
+     * Writes the new values of a committed transaction and unlocks its keys, by sending the releases in its status.
      *
      * @param released the dots of the locks whose releases have succeeded before, and are skipped. Further ones are
      *     added
@@ -201,8 +201,8 @@ final class TransactionClient {
     }
 
     /**
-     * Replaces a decided record by an ended one. All its releases must have succeeded. A refused compare-and-set counts
-     * as a success, because it means that another node has ended the record.
+     * Replaces a decided status by an ended one. All its releases must have succeeded. A refused compare-and-set counts
+     * as a success, because it means that another node has ended the status.
      */
     void end(TransactionStatus.Stored stored, Runnable then, Consumer<PutOutcome> otherwise) {
         write(stored.key(), stored.version(), stored.status().ended(), stored.rememberedMillis(), outcome -> {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Coordinates one transaction at the node that the client asked, in the five steps of the package description: open,
  * lock, decide, release and end.
  *
- * <p>If the {@link TransactionStatus} exists already, the request is a retry. The run then waits for the earlier
+ * <p>If the {@link TransactionStatus} exists already, the request is a retry. The job then waits for the earlier
  * request and returns its outcome, finishes it if it was decided and left, or starts afresh if it was aborted.
  *
  * <p>The client's deadline limits the steps before the decision. After that it only limits the answer, and the work
@@ -33,13 +33,13 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
      */
     private static final int GRACE_MILLIS = 350;
 
-    /** How often a run checks whether an earlier request with the same name is still running. */
+    /** How often a job checks whether an earlier request with the same name is still running. */
     private static final int POLL_MILLIS = 50;
 
-    /** After so many tries, the owners of the record take over. They may reach keys that this node can't. */
+    /** After so many tries, the owners of the status take over. They may reach keys that this node can't. */
     private static final int MAX_RELEASE_TRIES = 3;
 
-    /** Is told of a run's progress. */
+    /** Is told of a job's progress. */
     interface Listener {
         /** The client gets its answer. This may come before or after {@link #ended}. */
         void answered(TransactionJob job);
@@ -71,8 +71,8 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     private JobState state = JobState.QUEUED;
     private boolean isAnswered;
     /**
-     * The dot of the open record that this run has written last. It names the attempt in its locks, and the commit
-     * succeeds only if the record still has it. {@code NEVER_WRITTEN} before the first attempt.
+     * The dot of the open status that this job has written last. It names the attempt in its locks, and the commit
+     * succeeds only if the status still has it. {@code NEVER_WRITTEN} before the first attempt.
      */
     private Dot attempt = Register.NEVER_WRITTEN;
     /** Tells other nodes that this one is at work on the transaction, so that they do not start its recovery. */
@@ -125,7 +125,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     }
 
     /**
-     * Begins an attempt by creating the open record, unless a heartbeat shows that some node is already working on a
+     * Begins an attempt by creating the open status, unless a heartbeat shows that some node is already working on a
      * transaction of this name.
      */
     @Override
@@ -135,7 +135,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
             enter(JobState.AWAITING_EARLIER);
             untilDeadline.after(POLL_MILLIS, this::pollEarlier);
         } else {
-            // The null demands that there is no record yet. An open record never expires, so the 0 has no effect.
+            // The null demands that there is no status yet. An open status never expires, so the 0 has no effect.
             untilDeadline.write(statusKey, null, TransactionStatus.open(transaction.digest()), 0, this::opened);
         }
     }
@@ -150,8 +150,8 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     }
 
     /**
-     * Goes on to lock the keys if this run has created the record. If there was a record already, or the dot {@code
-     * OUTDATED} says that this run's record has been replaced since, it looks at what is there.
+     * Goes on to lock the keys if this job has created the status. If there was a status already, or the dot {@code
+     * OUTDATED} says that this job's status has been replaced since, it looks at what is there.
      */
     private void opened(PutOutcome outcome) {
         if (outcome instanceof PutOutcome.Written written && !written.dot().equals(StrongKeyMachine.OUTDATED)) {
@@ -168,7 +168,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
         }
     }
 
-    /** Reads the record of an earlier request with the same name, once no node is working on it. */
+    /** Reads the status of an earlier request with the same name, once no node is working on it. */
     private void pollEarlier() {
         if (heartbeats.coverStatusKey(transaction.name())) {
             pollEarlierLater();
@@ -185,7 +185,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
         }
     }
 
-    /** Acts on the record of an earlier request. Null means that there is none, as after an abort. */
+    /** Acts on the status of an earlier request. Null means that there is none, as after an abort. */
     private void foundEarlier(TransactionStatus.@Nullable Stored stored) {
         if (stored == null) {
             startAgain();
@@ -218,7 +218,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
         abandon(why);
     }
 
-    /** Computes the outcome and writes it to the record. That write is the commit. */
+    /** Computes the outcome and writes it to the status. That write is the commit. */
     @Override
     public void allValuesKnown() {
         LockedKeys.Result result = keys.decide(attempt);
@@ -242,8 +242,8 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
                             statusKey, written.dot(), written.time(), transaction.rememberedMillis(), result.status()),
                     result.outcomes());
         } else if (TransactionClient.isRefused(outcome, Failure.CONDITION_FAILED)) {
-            // The record is no longer the open one. Either a recovery has aborted the attempt, or an earlier copy of
-            // this very write has succeeded and the key has forgotten it. Only the record can tell which.
+            // The status is no longer the open one. Either a recovery has aborted the attempt, or an earlier duplicate
+            // of this very write has succeeded and the key has forgotten it. Only the status can tell which.
             beyondDeadline.read(statusKey, stored -> foundAfterRefusal(stored, result.outcomes()), this::leaveToOwners);
         } else {
             // The commit has no definite outcome, and may still take effect. Dropping the locks now would lose its
@@ -253,8 +253,8 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     }
 
     /**
-     * The commit was refused. If the record has this attempt's decision all the same, the run goes on. Otherwise a
-     * recovery has aborted the attempt, and the run begins again with new locks.
+     * The commit was refused. If the status has this attempt's decision all the same, the job goes on. Otherwise a
+     * recovery has aborted the attempt, and the job begins again with new locks.
      */
     private void foundAfterRefusal(TransactionStatus.@Nullable Stored stored, List<PutOutcome> outcomes) {
         if (stored != null && stored.status().attempt().equals(attempt)) {
@@ -272,7 +272,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     }
 
     /**
-     * Writes the new values, which releases the locks. An ended record has nothing to write, because the transaction
+     * Writes the new values, which releases the locks. An ended status has nothing to write, because the transaction
      * only read, was refused, or was finished by another node. Then the locks are merely dropped.
      */
     private void release(TransactionStatus.Stored stored, List<PutOutcome> outcomes) {
@@ -319,14 +319,14 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
         beyondDeadline.drop(releases, keys::oldBytes, then, failed -> then.run());
     }
 
-    /** Gives up without knowing the outcome. The {@link Recovery} at the owners of the record settles it. */
+    /** Gives up without knowing the outcome. The {@link Recovery} at the owners of the status settles it. */
     private void leaveToOwners(PutOutcome cause) {
         endWith(Failures.causedBy(cause, /* mayHaveActed= */ true));
     }
 
     /**
      * Called with each tick. If the commit or the releases outlast the deadline, tells the client that the outcome is
-     * unknown. The run goes on.
+     * unknown. The job goes on.
      */
     void answerIfLate() {
         if (state.isDecided() && leftMillis() + GRACE_MILLIS <= 0) {

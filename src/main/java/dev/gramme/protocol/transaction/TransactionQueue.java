@@ -20,7 +20,7 @@ import java.util.Set;
  * there are free <em>slots</em>, which measure the work in progress, and when it gets memory for its values.
  */
 final class TransactionQueue {
-    /** A transaction takes a slot for each key and two for its record, but at most a third of this number. */
+    /** A transaction takes a slot for each key and two for its status, but at most a third of this number. */
     static final int SLOTS = 192;
 
     /** More would only wait for the key's lock, in slots that transactions on other keys could use. */

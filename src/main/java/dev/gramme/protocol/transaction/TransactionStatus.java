@@ -26,13 +26,13 @@ import java.util.List;
  *
  * @param digest of the request, which tells a retry from another request with the same name
  * @param attempt identifies the try of the transaction that has committed, by the id ({@link Dot}) that the version of
- *     its open record had; {@link Register#NEVER_WRITTEN} while the record is open
+ *     its open status had; {@link Register#NEVER_WRITTEN} while the status is open
  * @param outcomes of the operations, for retries
  * @param releases the commands that drop the locks of a decided transaction and write its values
  */
 public record TransactionStatus(
         State state, Bytes digest, Dot attempt, List<PutOutcome> outcomes, List<Release> releases) {
-    /** The most bytes of returned values and error details that a record keeps for retries. */
+    /** The most bytes of returned values and error details that a status keeps for retries. */
     static final int MAX_REMEMBERED_BYTES = 4 << 10;
 
     /** The order of the constants is part of the stored format. */
@@ -53,7 +53,7 @@ public record TransactionStatus(
         return new Key(Catalogue.TRANSACTIONS, name);
     }
 
-    /** Whether this is the key of a transaction record. */
+    /** Whether this is the key of a transaction status. */
     static boolean isAt(Key key) {
         return key.bucket().equals(Catalogue.TRANSACTIONS);
     }
@@ -70,7 +70,7 @@ public record TransactionStatus(
     }
 
     /**
-     * Returns the record to commit, with large outcomes shortened. If there is nothing to write, it is ended at once.
+     * Returns the status to commit, with large outcomes shortened. If there is nothing to write, it is ended at once.
      */
     static TransactionStatus decided(Bytes digest, Dot attempt, List<PutOutcome> outcomes, List<Release> releases) {
         List<PutOutcome> remembered = new ArrayList<>();
@@ -104,7 +104,7 @@ public record TransactionStatus(
         return State.values()[new ByteReader(stored.value()).count("a transaction's state", State.ENDED.ordinal())];
     }
 
-    /** @param rememberedMillis how long the record stays once it has ended */
+    /** @param rememberedMillis how long the status stays once it has ended */
     public Content encode(long rememberedMillis, long wallMillis) {
         ByteWriter out = new ByteWriter(256)
                 .count(state.ordinal())
@@ -121,11 +121,11 @@ public record TransactionStatus(
     }
 
     /**
-     * A record as it is stored under its key.
+     * A status as it is stored under its key.
      *
-     * @param version the id of the stored version, on which the next write of the record is conditional
+     * @param version the id of the stored version, on which the next write of the status is conditional
      * @param time hybrid logical time of that version
-     * @param rememberedMillis how long the record stays once it has ended
+     * @param rememberedMillis how long the status stays once it has ended
      */
     public record Stored(Key key, Dot version, long time, long rememberedMillis, TransactionStatus status) {
         public static Stored decode(Key key, Version version) {

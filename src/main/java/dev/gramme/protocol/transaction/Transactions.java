@@ -87,7 +87,7 @@ public final class Transactions {
         }
     };
 
-    /** Numbers the idempotency keys of this process's writes to transaction records. */
+    /** Numbers the idempotency keys of this process's writes to transaction statuses. */
     private long writes;
     /** The id of the snapshot that has asked for the latest {@link #hold}. */
     private long lastHold;

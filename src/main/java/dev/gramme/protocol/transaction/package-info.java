@@ -9,42 +9,42 @@
  * <p>The node that was asked coordinates ({@code TransactionJob}), once its {@link TransactionQueue} admits it:
  *
  * <ol>
- *   <li><b>Open.</b> It creates the transaction's <em>record</em>, a key of a hidden bucket. The dot of that version
- *       names the <em>attempt</em>. If the record exists, an earlier request had the same idempotency key, and the node
+ *   <li><b>Open.</b> It creates the transaction's <em>status</em>, a key of a hidden bucket. The dot of that version
+ *       names the <em>attempt</em>. If the status exists, an earlier request had the same idempotency key, and the node
  *       answers with its outcome.
  *   <li><b>Lock.</b> It locks the keys, and gets their values. It waits for a key only while it holds no later one in
  *       the order of keys, so transactions do not deadlock. A lock shows only the size of a large value, which is
  *       read when all keys are locked and memory is reserved.
- *   <li><b>Decide.</b> It computes the outcome, and replaces the record by it if the record is still that of its
+ *   <li><b>Decide.</b> It computes the outcome, and replaces the status by it if the status is still that of its
  *       attempt. This write is the commit. Read-only and refused transactions write a decision too: nothing else shows
  *       that they held all their locks at one moment.
  *   <li><b>Release.</b> It drops each lock, and writes the new value under the lock's dot.
- *   <li><b>End.</b> It answers, and replaces the record by one without the new values. Only such a record expires.
+ *   <li><b>End.</b> It answers, and replaces the status by one without the new values. Only such a status expires.
  * </ol>
  *
  * <p>Plain reads ignore locks. Two of them may see a part of a transaction, but only until it is answered.
  *
- * <p>For example, a client asks n1 to move 10 from account A to account B. n1 opens the record, locks A and B, and
- * decides: the record now holds both new balances. It releases A, and crashes. Two seconds later n2, an owner of B,
- * reports the overdue lock to n3, the first owner of the record. n3 finds the decision, and sends both releases again,
- * of which A's does nothing. Then it ends the record. Had n1 crashed before its decision, n3 would have deleted the
- * open record and dropped the locks.
+ * <p>For example, a client asks n1 to move 10 from account A to account B. n1 opens the status, locks A and B, and
+ * decides: the status now holds both new balances. It releases A, and crashes. Two seconds later n2, an owner of B,
+ * reports the overdue lock to n3, the first owner of the status. n3 finds the decision, and sends both releases again,
+ * of which A's does nothing. Then it ends the status. Had n1 crashed before its decision, n3 would have deleted the
+ * open status and dropped the locks.
  *
  * <h2>Recovery after a coordinator fails</h2>
  *
- * <p>Each owner watches the locks and unfinished records that it stores ({@link Sweep}), and reports overdue ones for a
- * {@link Recovery}. That aborts an open record by a conditional delete, and carries out the last two steps for a
+ * <p>Each owner watches the locks and unfinished statuses that it stores ({@link Sweep}), and reports overdue ones for
+ * a {@link Recovery}. That aborts an open status by a conditional delete, and carries out the last two steps for a
  * decided one. Only then does it drop the reported locks.
  *
- * <p>That is safe for any number of nodes at once, but a decided record holds all new values. These rules keep the cost
+ * <p>That is safe for any number of nodes at once, but a decided status holds all new values. These rules keep the cost
  * to a small multiple of its size:
  *
  * <ul>
  *   <li>A node that works on a transaction for long sends {@link Heartbeats}. While they arrive, no other node reads
- *       the record, whether for recovery or for a repeated request.
+ *       the status, whether for recovery or for a repeated request.
  *   <li>A coordinator finishes a decided transaction, even if the deadline has made it answer.
- *   <li>The record's owners take turns in the order of the ring, and each backs off after a failure.
- *   <li>A further try keeps the record, and repeats only the releases that have failed.
+ *   <li>The owners of the status take turns in the order of the ring, and each backs off after a failure.
+ *   <li>A further try keeps the status, and repeats only the releases that have failed.
  * </ul>
  *
  * <p>Nodes of version 0.4 know none of these rules, and settle whatever they find overdue.
@@ -54,9 +54,10 @@
  * <ul>
  *   <li>A coordinator that wakes after its abort can't commit, because the dot of its attempt never comes back. It
  *       begins again with new locks: another node may be about to drop the old ones.
- *   <li>A late copy of a lock gets a new dot, which no record names. So a late copy of a release writes nothing.
- *   <li>A missing record may belong to a transaction that committed long ago. Dropping its lock is right either way,
- *       because a record ends only after all its releases.
+ *   <li>A late duplicate of a lock gets a new dot, which no status names. So a late duplicate of a release writes
+ *       nothing.
+ *   <li>A missing status may belong to a transaction that committed long ago. Dropping its lock is right either way,
+ *       because a status ends only after all its releases.
  * </ul>
  */
 @NullMarked

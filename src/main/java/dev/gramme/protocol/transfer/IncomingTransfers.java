@@ -147,8 +147,8 @@ public final class IncomingTransfers {
     private void startTransfers(EventContext event) {
         Proposal.Id id = proposal;
         Topology topology = event.cluster().view().topology();
-        // If an abandoned bulk copy is still deleting its partial file, wait for it. Otherwise the new transfer could
-        // not begin a bulk copy of its own, and would move the whole partition key by key.
+        // If an abandoned file transfer is still deleting its partial file, wait for it. Otherwise the new transfer
+        // could not begin a file transfer of its own, and would move the whole partition key by key.
         while (id != null
                 && active.size() < pullsAtOnce
                 && !queue.isEmpty()
@@ -161,7 +161,7 @@ public final class IncomingTransfers {
                 return;
             } else if (sources.isEmpty()) {
                 // This node already owns the partition, and all other owners are removed by force. There is nobody to
-                // copy from, and its own copy is no worse than before.
+                // copy from, and its own replica is no worse than before.
                 event.out().partitionReceived(id, partition, 0, 0);
             } else {
                 SourceSelection selection = new SourceSelection(
@@ -185,7 +185,7 @@ public final class IncomingTransfers {
 
     /**
      * Ends the transfer of a partition whose owners are all removed by force, so that there is nothing to copy. The
-     * empty copy must not pass for an intact one, so it is reported as received only once the loss is on the disk.
+     * empty replica must not pass for an intact one, so it is reported as received only once the loss is on the disk.
      * Until then it returns to the queue.
      */
     private void receiveAsLost(Proposal.Id id, int partition, EventContext event) {
@@ -233,7 +233,7 @@ public final class IncomingTransfers {
 
     /**
      * Whether the transfer is no longer active, as after a cancelled change. Its requests were cancelled then, but its
-     * disk writes and its bulk copy still call back, so those callbacks must check this.
+     * disk writes and its file transfer still call back, so those callbacks must check this.
      */
     private boolean isAbandoned(PartitionTransfer transfer) {
         return active.get(transfer.partition) != transfer;

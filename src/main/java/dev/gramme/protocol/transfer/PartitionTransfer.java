@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The partition is read from each of its {@linkplain SourceSelection sources} in turn, a page at a time, and the
  * next page is requested when the last one is durable. If this node holds little of the partition, a page has whole
  * states. Otherwise it has digests, and this node then fetches the states that differ. In a large partition, the source
- * sends digests only for the Merkle leaves that differ. A bulk copy of the partition's file may precede the pages, to
+ * sends digests only for the Merkle leaves that differ. A file transfer may precede the pages, to
  * save work.
  *
  * <p>Each page carries fences. If either node has missed a purge, it may hold deleted values, and the page is requested
@@ -134,7 +134,7 @@ final class PartitionTransfer {
 
     /**
      * Whether to run the {@link LossCheck} before the transfer ends. A new owner always does. So does an owner with a
-     * damaged copy that has just copied from all other owners: if the change lowers N, they are about to drop the
+     * damaged replica that has just copied from all other owners: if the change lowers N, they are about to drop the
      * partition, and its rebuild would later find no intact owner and report a loss that has not happened.
      */
     private boolean needsLossCheck(EventContext event) {
@@ -257,7 +257,7 @@ final class PartitionTransfer {
         fences(event).observe(partition, page.fence(), page.purgedFence());
         if (page.purgedFence().isNewerThan(fences(event).promisedFence(partition))) {
             // The source has carried out a purge that this node never promised. This node may be about to quarantine
-            // its copy, which would take this page with it. So ask again once that is settled.
+            // its replica, which would take this page with it. So ask again once that is settled.
             retrySoon(event);
             return false;
         }
@@ -384,9 +384,9 @@ final class PartitionTransfer {
     }
 
     /**
-     * Whether this node must also copy from the other old owners. Its copy was incomplete, so it may have voted for a
-     * write to a strong key and then lost that vote. Only the proposer is sure to have that write too, and the proposer
-     * need not be among the sources.
+     * Whether this node must also copy from the other old owners. Its replica was incomplete, so it may have voted for
+     * a write to a strong key and then lost that vote. Only the proposer is sure to have that write too, and the
+     * proposer need not be among the sources.
      */
     private boolean mayHaveLostVotes(EventContext event) {
         return loss != IncompletePartitions.NONE

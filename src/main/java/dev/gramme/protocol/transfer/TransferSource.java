@@ -194,7 +194,7 @@ public final class TransferSource {
 
     /**
      * Whether this node may have lost some of the partition. A new owner must then not rely on a
-     * page alone: its copy would count for reads, although this node's does not.
+     * page alone: its replica would count for reads, although this node's does not.
      *
      * <p>Check this before the page is read, and afterwards, when a loss that affected it is known. Once this node has
      * compared the partition with every owner that the change does not exclude, it has all that is left, and the page

@@ -8,7 +8,7 @@
  *   <li>All members prepare for the change. From then on, new writes go to n4 too.
  *   <li>n4 asks n1 for the first page, merges it, and asks for the next one when the first is durable.
  *   <li>After the last page, n4 reports the partition as received.
- *   <li>When the new ring has settled, n1 drops its copy.
+ *   <li>When the new ring has settled, n1 drops its replica.
  * </ol>
  *
  * <p><b>Copying.</b> {@link IncomingTransfers} copies the partitions that this node gains, a page at a time, in key

@@ -24,7 +24,7 @@ public final class Watcher {
         @Nullable
         Position startOf(Shard shard);
 
-        /** Returns false once the command was asked to stop. Throws if another copy has taken over. */
+        /** Returns false once the command was asked to stop. Throws if another instance has taken over. */
         boolean goesOn();
 
         /** @param positions separated by commas */

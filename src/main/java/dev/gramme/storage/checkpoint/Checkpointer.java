@@ -92,7 +92,7 @@ public final class Checkpointer implements Runnable {
         this.checkpoint = new Checkpoint(stores, writer, log, pace, space, this.damagedSegments, checkpointed);
         this.quiet = new QuietTime(writer);
         this.compaction = new HintCompaction(stores, writer, pace, space);
-        stores.states().bulk().checkpointedBy(this::checkpointNow);
+        stores.states().fileTransfers().checkpointedBy(this::checkpointNow);
     }
 
     /** How many checkpoints have ended since the node started. */

@@ -195,7 +195,7 @@ public final class Compactor {
         return !postponed.get(partition)
                 && !stores.states().hidesFile(partition)
                 && !stores.partitionFiles().quarantine().isSalvaging(partition)
-                && !stores.states().bulk().isInstalling(partition);
+                && !stores.states().fileTransfers().isInstalling(partition);
     }
 
     /**

@@ -98,14 +98,14 @@ final class IncomingFile implements FileTransferStore.Incoming {
     public Runnable installation() {
         FileRewrite complete = Objects.requireNonNull(rewrite);
         Conditions decided = conditions();
-        states.bulk().installationBegins(partition);
+        states.fileTransfers().installationBegins(partition);
         return () -> {
             try {
                 install(complete, decided);
             } catch (IOException | RuntimeException failure) {
                 throw TransferredFiles.failure(partition, failure);
             } finally {
-                states.bulk().installationEnded(partition);
+                states.fileTransfers().installationEnded(partition);
             }
         };
     }
@@ -115,7 +115,7 @@ final class IncomingFile implements FileTransferStore.Incoming {
     }
 
     private void install(FileRewrite complete, Conditions decided) throws IOException {
-        if (!states.bulk().clearLog(partition, decided.generation)) {
+        if (!states.fileTransfers().clearLog(partition, decided.generation)) {
             throw new IOException("it needs a checkpoint, which could not finish");
         }
         // The memtable may hold a purge. If that were flushed and merged away between two catch-ups, the received file

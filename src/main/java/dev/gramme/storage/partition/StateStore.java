@@ -89,7 +89,7 @@ public final class StateStore implements ReplicaStore {
     }
 
     @Override
-    public TransferredFiles bulk() {
+    public TransferredFiles fileTransfers() {
         return bulk;
     }
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A document must know how far back it remembers, or it would apply a late copy of a forgotten change again. */
+/** A document must know how far back it remembers, or it would apply a late duplicate of a forgotten change again. */
 class ForgottenTimeTest {
     private static final String INCREMENT = "{\"increment\":{\"/n\":1}}";
 

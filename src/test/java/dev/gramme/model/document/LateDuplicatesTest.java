@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A silent node has stored a change, and returns after the others have forgotten the copy that they were sent. */
+/** A silent node has stored a change, and returns after the others have forgotten the duplicate that they were sent. */
 class LateDuplicatesTest {
     private static final RetryWindow TWO_CHANGES = new RetryWindow(15_000, 5_000, 4_000, 128, 32, 2);
     private static final String DEPOSIT = "{\"increment\":{\"/n\":100},\"append\":{\"/log\":[1]}}";
@@ -30,7 +30,7 @@ class LateDuplicatesTest {
         return TestReplica.change(Change.patch(Bytes.utf8(json)), idempotencyKey);
     }
 
-    /** Returns the silent node. Its actor decides which copy counts. */
+    /** Returns the silent node. Its actor decides which duplicate counts. */
     private TestReplica hedge(long actor, Action change) {
         TestReplica silent = new TestReplica(actor, time);
         silent.receive(busy);
@@ -61,7 +61,7 @@ class LateDuplicatesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 9})
-    void a_client_that_has_read_one_copy_deletes_both(long actor) {
+    void a_client_that_has_read_one_duplicate_deletes_both(long actor) {
         TestReplica silent = hedge(actor, patch(DEPOSIT, "hedged"));
         forget();
         CausalContext read = busy.context();
@@ -73,7 +73,7 @@ class LateDuplicatesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 9})
-    void a_client_that_has_read_one_copy_writes_it_back_unchanged(long actor) {
+    void a_client_that_has_read_one_duplicate_writes_it_back_unchanged(long actor) {
         TestReplica silent = hedge(actor, patch(DEPOSIT, "hedged"));
         forget();
         CausalContext read = busy.context();
@@ -98,7 +98,7 @@ class LateDuplicatesTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 9})
-    void fields_that_only_an_uninformed_copy_has_rewritten_stay(long actor) {
+    void fields_that_only_an_uninformed_duplicate_has_rewritten_stay(long actor) {
         TestReplica silent = new TestReplica(actor, time);
         busy.patch("{\"set\":{\"/a\":1},\"increment\":{\"/n\":100},\"append\":{\"/log\":[1]}}");
         silent.receive(busy);
@@ -128,7 +128,7 @@ class LateDuplicatesTest {
     }
 
     @Test
-    void a_copy_that_has_expired_takes_nothing_from_the_renewed_document() {
+    void a_duplicate_that_has_expired_takes_nothing_from_the_renewed_document() {
         TestReplica silent = hedge(1, patch(DEPOSIT, "hedged").withExpiry(time.wallMillis + 100));
         busy.change(TestReplica.change(Change.RENEWAL, "").withExpiry(time.wallMillis + 1_000), busy.context());
         forget();

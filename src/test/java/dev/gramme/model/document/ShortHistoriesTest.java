@@ -203,7 +203,7 @@ class ShortHistoriesTest {
             Set<Object> shown = cart.getJsonArray("items").stream().collect(Collectors.toSet());
             // The manual's limits: such a partition has outlasted the retry window. Nothing may be lost even then.
             boolean mayKeepMore = (hasUninformedWrite && forgetfulSides != 0) || (retriedSides & forgetfulSides) != 0;
-            // A removed number shows as 0 if a surplus copy of its increment is forgotten.
+            // A removed number shows as 0 if a surplus duplicate of its increment is forgotten.
             boolean mayShowZero = retriedSides != 0 && forgetfulSides != 0;
             int shownCredit = cart.getInteger("credit", 0);
             boolean isRight = mayKeepMore

@@ -12,7 +12,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import org.junit.jupiter.api.Test;
 
-/** A last-write-wins key fills its memory before a write is hedged, and its latest write has two copies. */
+/** A last-write-wins key fills its memory before a write is hedged, and its latest write has two duplicates. */
 class AttemptTimesTest {
     private static final AttemptTimes HEDGE = new AttemptTimes(1_000, 1_100, 5_000);
 
@@ -22,7 +22,7 @@ class AttemptTimesTest {
         return state.put(state.context(), version).applyPolicy(ConflictPolicy.LAST_WRITE_WINS);
     }
 
-    /** Write 0 is the hedged one. The state ends with a second copy of write 32, from another node. */
+    /** Write 0 is the hedged one. The state ends with a second duplicate of write 32, from another node. */
     private static VersionSet after(int laterWrites) {
         VersionSet state = VersionSet.EMPTY;
         for (int i = 0; i <= laterWrites; i++) {
@@ -33,7 +33,7 @@ class AttemptTimesTest {
     }
 
     @Test
-    void a_second_copy_of_the_latest_write_does_not_shorten_the_retry_window() {
+    void a_second_duplicate_of_the_latest_write_does_not_shorten_the_retry_window() {
         assertThat(after(32).replaced().find(Bytes.utf8("write 0"))).isNotNull();
     }
 

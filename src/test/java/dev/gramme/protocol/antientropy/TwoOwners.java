@@ -400,7 +400,7 @@ public final class TwoOwners {
 
     private static final class WithoutFiles implements FileTransfers.Receiver {
         @Override
-        public FileTransferStore bulk() {
+        public FileTransferStore fileTransfers() {
             return FileTransferStore.NONE;
         }
 

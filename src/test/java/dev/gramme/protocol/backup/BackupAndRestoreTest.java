@@ -116,7 +116,7 @@ class BackupAndRestoreTest {
 
     @Test
     void a_background_delete_that_ran_during_the_backup_does_not_go_on() {
-        Key key = BackgroundDeletes.RECORDS;
+        Key key = BackgroundDeletes.STATUSES;
         VersionSet running = states(9, 1).sequencedValues().getFirst();
         long request = five.restore(five.nonOwner(key), List.of(record(key, running)));
         five.pass(LONG_ENOUGH_MILLIS);
@@ -218,7 +218,7 @@ class BackupAndRestoreTest {
     }
 
     @Test
-    void a_joining_node_serves_its_unfinished_copy_only_until_the_change_may_have_ended() {
+    void a_joining_node_serves_its_unfinished_replica_only_until_the_change_may_have_ended() {
         MiniCluster cluster = new MiniCluster(2, 1, 2, PlaneSettings.defaults(new NodeId("n"), 1));
         NodeId joining = cluster.ids.getLast();
         Ring both = new MiniCluster(2, 2).ring;

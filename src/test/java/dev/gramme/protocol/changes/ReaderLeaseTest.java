@@ -36,34 +36,34 @@ class ReaderLeaseTest {
         }
     }
 
-    private ReaderLease copy() {
+    private ReaderLease instance() {
         long offset = random.nextLong();
-        return new ReaderLease("copy " + offset, new Unreliable(), () -> nowNanos + offset);
+        return new ReaderLease("instance " + offset, new Unreliable(), () -> nowNanos + offset);
     }
 
     @Test
     void a_successor_gets_the_last_position_and_acts_only_after_the_requests_of_its_predecessor_have_ended() {
-        List<ReaderLease> copies = Arrays.asList(copy(), copy(), copy());
+        List<ReaderLease> instances = Arrays.asList(instance(), instance(), instance());
         ReaderLease last = null;
         long actedNanos = -100 * SECOND;
         String position = "";
         int takeovers = 0;
         for (int step = 0; step < 20_000; step++) {
             nowNanos += random.nextLong(4 * SECOND);
-            ReaderLease copy = copies.get(random.nextInt(copies.size()));
-            if (!copy.holds() && !(copy.tryAcquire() && copy.holds())) {
+            ReaderLease instance = instances.get(random.nextInt(instances.size()));
+            if (!instance.holds() && !(instance.tryAcquire() && instance.holds())) {
                 continue;
             }
-            if (copy != last) {
+            if (instance != last) {
                 takeovers++;
                 assertThat(nowNanos - actedNanos).isGreaterThan(10 * SECOND);
-                assertThat(copy.position()).isEqualTo(position);
+                assertThat(instance.position()).isEqualTo(position);
             }
-            last = copy;
+            last = instance;
             actedNanos = nowNanos;
             if (random.nextBoolean()) {
                 position = "at " + step;
-                assertThat(copy.save(position)).isTrue();
+                assertThat(instance.save(position)).isTrue();
             }
         }
         assertThat(takeovers).isGreaterThan(20);
@@ -71,12 +71,12 @@ class ReaderLeaseTest {
 
     @Test
     void a_released_lease_is_free_at_once() {
-        ReaderLease first = copy();
+        ReaderLease first = instance();
         assertThat(first.tryAcquire()).isTrue();
-        assertThat(copy().tryAcquire()).isFalse();
+        assertThat(instance().tryAcquire()).isFalse();
         first.release();
 
-        assertThat(copy().tryAcquire()).isTrue();
+        assertThat(instance().tryAcquire()).isTrue();
         assertThat(first.holds()).isFalse();
     }
 }

@@ -23,11 +23,11 @@ class FormatFiveTest {
             Content.delete(),
             RequestOptions.STRICT.withW(2).withTimeoutMillis(100));
 
-    /** All fields but the fence and the run id. */
+    /** All fields but the fence and the boot id. */
     private static final String PUT_BYTES = "05 01 07 0162 016b 00 0000000000000009 01 00 00 00 00 00 02 01 64 00 00";
 
     @Test
-    void a_put_for_one_run_of_its_receiver() {
+    void a_put_for_one_boot_of_its_receiver() {
         assertBytes(
                 PUT_BYTES + "ac02 0102030405060708",
                 new Message.CoordinatePut(7, DELETE, PurgeFence.of(300), 0x0102030405060708L));
@@ -35,7 +35,7 @@ class FormatFiveTest {
     }
 
     @Test
-    void a_put_for_any_run_keeps_the_older_format() {
+    void a_put_for_any_boot_keeps_the_older_format() {
         assertEquals(4, MessageCodec.formatOf(new Message.CoordinatePut(7, DELETE, PurgeFence.of(300), 0)));
         assertEquals(1, MessageCodec.formatOf(new Message.CoordinatePut(7, DELETE, PurgeFence.NONE, 0)));
     }

@@ -615,7 +615,7 @@ final class RandomMessages {
     }
 
     private MemberDescriptor descriptor() {
-        MemberDescriptor.ServingState[] standings = MemberDescriptor.ServingState.values();
+        MemberDescriptor.ServingState[] servingStates = MemberDescriptor.ServingState.values();
         int gained = random.nextInt(100);
         boolean inProgress = random.nextBoolean();
         TransitionProgress progress = new TransitionProgress(
@@ -630,7 +630,7 @@ final class RandomMessages {
                 node(),
                 number(),
                 incarnation(),
-                standings[random.nextInt(standings.length)],
+                servingStates[random.nextInt(servingStates.length)],
                 text(),
                 text(),
                 text(),

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import org.junit.jupiter.api.Test;
 
-/** The run id of a member that a forwarded put names. */
+/** The boot id of a member that a forwarded put names. */
 class BootIdTest {
     private final ControlCluster cluster = new ControlCluster(5, 11);
 
     @Test
-    void all_members_know_the_new_run_id_of_a_restarted_member() {
+    void all_members_know_the_new_boot_id_of_a_restarted_member() {
         cluster.startAll();
         cluster.run(1_000);
         long before = bootIdOfThird();

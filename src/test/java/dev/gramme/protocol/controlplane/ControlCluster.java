@@ -100,7 +100,7 @@ public final class ControlCluster {
                     settings(id, address, bootId, setup),
                     new TreeMap<>(),
                     stored,
-                    kept == null ? SavedDiskEpochs.NONE : marksOnDisk.getOrDefault(id, SavedDiskEpochs.NONE),
+                    kept == null ? SavedDiskEpochs.NONE : epochsOnDisk.getOrDefault(id, SavedDiskEpochs.NONE),
                     kept);
             if (kept != null && attemptsOnDisk.get(id) instanceof byte[] file) {
                 plane.resume(LastAttempt.decode(file));
@@ -152,7 +152,7 @@ public final class ControlCluster {
     private final TreeSet<String> cut = new TreeSet<>();
     private final SortedMap<String, Process> byAddress = new TreeMap<>();
     private final List<Process> processes = new ArrayList<>();
-    public final SortedMap<NodeId, SavedDiskEpochs> marksOnDisk = new TreeMap<>();
+    public final SortedMap<NodeId, SavedDiskEpochs> epochsOnDisk = new TreeMap<>();
     private final SortedMap<NodeId, byte[]> attemptsOnDisk = new TreeMap<>();
     /** The addresses in the list of members that the next processes get. */
     final SortedMap<NodeId, String> listed = new TreeMap<>();
@@ -344,7 +344,7 @@ public final class ControlCluster {
             case ControlEffect.SaveEpochs write
             when process.isDiskFull -> deliver(process, new ControlEvent.EpochsSaved(false, false));
             case ControlEffect.SaveEpochs write -> {
-                marksOnDisk.put(process.id, write.epochs());
+                epochsOnDisk.put(process.id, write.epochs());
                 deliver(process, new ControlEvent.EpochsSaved(write.witness() != null || write.isWiped(), true));
             }
             case ControlEffect.SaveAttempt write ->

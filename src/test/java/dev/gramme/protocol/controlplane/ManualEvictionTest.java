@@ -105,7 +105,7 @@ class ManualEvictionTest extends EvictionFixture {
         evict();
         cluster.restart(4);
         run(3);
-        assertThat(cluster.marksOnDisk.get(node(1)).ofMembers()).containsKey(node(5));
+        assertThat(cluster.epochsOnDisk.get(node(1)).ofMembers()).containsKey(node(5));
     }
 
     @Test
@@ -181,7 +181,7 @@ class ManualEvictionTest extends EvictionFixture {
     }
 
     @Test
-    void three_copies_remain() {
+    void three_replicas_remain() {
         ask(ClusterCommand.Stage.replicas(2));
         assertThat(stage(Kind.EVICT, 5)).contains("at least 3 copies");
         ask(ClusterCommand.Stage.replicas(5));

@@ -102,7 +102,7 @@ class RingAdviceTest extends EvictionFixture {
     }
 
     @Test
-    void a_member_of_two_copies_is_replaced_instead_of_evicted() {
+    void a_member_of_two_replicas_is_replaced_instead_of_evicted() {
         start("aaaa", /* periodSeconds= */ 0);
         ask(ClusterCommand.Stage.replicas(2));
         commitAndSettle();

@@ -229,7 +229,7 @@ class RingLostWithDiskTest {
         assertEquals(0, topologyToPersist(first).incompleteBefore());
     }
 
-    /** The records of this node and of another that uses a ring of this version. */
+    /** The descriptors of this node and of another that uses a ring of this version. */
     private static SortedMap<NodeId, MemberDescriptor> descriptors(long settled) {
         SortedMap<NodeId, MemberDescriptor> descriptors = new TreeMap<>();
         for (NodeId id : List.of(N1, N2)) {

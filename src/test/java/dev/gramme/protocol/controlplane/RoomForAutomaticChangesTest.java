@@ -144,7 +144,7 @@ class RoomForAutomaticChangesTest extends EvictionFixture {
     }
 
     @Test
-    void a_change_is_not_locked_by_a_reading_of_the_free_space_that_is_older_than_the_copy() {
+    void a_change_is_not_locked_by_a_reading_of_the_free_space_that_is_older_than_the_transfer() {
         transfers = false;
         kill(4);
         setDisk(3, LARGE_MIB, 1_500);

@@ -191,13 +191,13 @@ class StrictRequestsAfterRestartTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void after_an_outage_of_all_nodes_only_a_saved_mark_shows_the_version_of_an_absent_member(boolean hasMark) {
+    void after_an_outage_of_all_nodes_only_a_saved_epoch_shows_the_version_of_an_absent_member(boolean hasEpoch) {
         cluster.startAll();
         cluster.run(5_000);
         List<PersistedTopology> kept = List.of(ringOnDisk(cluster, 1), ringOnDisk(cluster, 2));
         IntStream.rangeClosed(1, 3).forEach(cluster::kill);
-        if (!hasMark) {
-            cluster.marksOnDisk.clear();
+        if (!hasEpoch) {
+            cluster.epochsOnDisk.clear();
         }
         Process first = restart(cluster, 1, kept.get(0));
         restart(cluster, 2, kept.get(1));
@@ -206,15 +206,15 @@ class StrictRequestsAfterRestartTest {
         first.handle(new ControlEvent.SetBucket(
                 1, BucketProperties.builder("b").policy(ConflictPolicy.STRONG).build()));
         assertEquals(
-                hasMark,
+                hasEpoch,
                 first.effects.stream()
                         .anyMatch(effect -> effect instanceof ControlEffect.BucketSet set
                                 && set.error().isEmpty()));
         AbsentMembers absent = new AbsentMembers(List.of(ControlCluster.node(3)), first.plane.view());
         assertEquals(
-                hasMark,
+                hasEpoch,
                 absent.rejectionOfStrong(BucketProperties.builder("b").build()).isEmpty());
-        assertEquals(hasMark, first.plane.view().allSupport(MessageCodec.FORMAT));
+        assertEquals(hasEpoch, first.plane.view().allSupport(MessageCodec.FORMAT));
     }
 
     @Test
@@ -223,7 +223,7 @@ class StrictRequestsAfterRestartTest {
         cluster.run(5_000);
         List<PersistedTopology> kept = List.of(ringOnDisk(cluster, 1), ringOnDisk(cluster, 2));
         IntStream.rangeClosed(1, 3).forEach(cluster::kill);
-        cluster.marksOnDisk.replaceAll(
+        cluster.epochsOnDisk.replaceAll(
                 (node, epochs) -> new SavedDiskEpochs(epochs.own(), epochs.ofMembers(), new TreeMap<>()));
         Process first = restart(cluster, 1, kept.get(0));
         restart(cluster, 2, kept.get(1));

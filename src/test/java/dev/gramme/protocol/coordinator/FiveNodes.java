@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** A cluster of five nodes with three copies of each key, as one of them sees it. */
+/** A cluster of five nodes with three replicas of each key, as one of them sees it. */
 public final class FiveNodes {
     public static final int PARTITION = 0;
 

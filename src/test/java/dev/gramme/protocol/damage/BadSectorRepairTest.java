@@ -83,7 +83,7 @@ class BadSectorRepairTest {
     }
 
     @Test
-    void an_owner_reads_its_copy_before_it_vouches_for_it() {
+    void an_owner_reads_its_replica_before_it_vouches_for_it() {
         lastDisk.broken = true;
         assertThat(isSetAsideWithin(MINUTE_MILLIS)).isFalse();
 
@@ -115,7 +115,7 @@ class BadSectorRepairTest {
     }
 
     @Test
-    void the_only_copy_stays() {
+    void the_only_replica_stays() {
         Ring alone = Claim.first(8, 1, List.of(new RingMember(SELF, "z", RingMember.DEFAULT_WEIGHT)));
         cluster = NoPurges.cluster(Views.of(alone, new TreeMap<>(Map.of(SELF, Liveness.UP))));
 

@@ -20,14 +20,14 @@ class OlderVersionTest {
 
     @ParameterizedTest
     @CsvSource({"true, false, 3, true", "true, true, 3, false", "true, true, 1, true", "false, false, 1, false"})
-    void a_truncated_file_may_undo_a_purge_only_if_it_is_the_only_copy(
+    void a_truncated_file_may_undo_a_purge_only_if_it_is_the_only_replica(
             boolean isTruncated, boolean hasPurged, int replicas, boolean isUsable) {
         assertThat(new OlderVersion(0, isTruncated, hasPurged).isUsable(SELF, null, replicas))
                 .isEqualTo(isUsable);
     }
 
     @Test
-    void a_copy_is_no_longer_the_only_one_once_another_owner_is_proposed() {
+    void a_replica_is_no_longer_the_only_one_once_another_owner_is_proposed() {
         OlderVersion older = new OlderVersion(0, true, true);
         Ring alone = Claim.first(8, 3, List.of(MEMBER));
         Ring two = Claim.change(alone, List.of(MEMBER, new RingMember(new NodeId("n2"), "z2", 100)));

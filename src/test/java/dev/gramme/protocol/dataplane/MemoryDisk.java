@@ -154,7 +154,7 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     }
 
     @Override
-    public FileTransferStore bulk() {
+    public FileTransferStore fileTransfers() {
         return bulk;
     }
 

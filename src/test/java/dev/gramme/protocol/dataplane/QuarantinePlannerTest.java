@@ -155,7 +155,7 @@ class QuarantinePlannerTest {
     }
 
     @Test
-    void only_versions_written_in_this_run_are_kept() {
+    void only_versions_written_in_this_boot_are_kept() {
         Dot before = mint(key(1), null);
         mint(key(2), null);
         replica = bootId();
@@ -171,7 +171,7 @@ class QuarantinePlannerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {300, 3_000})
-    void the_search_reads_only_around_the_keys_that_were_written_in_this_run(int keys) {
+    void the_search_reads_only_around_the_keys_that_were_written_in_this_boot(int keys) {
         IntStream.range(0, keys).forEach(i -> mint(key(i), null));
         replica = bootId();
         IntStream.range(0, 10).forEach(i -> mint(key(i), null));
@@ -203,7 +203,7 @@ class QuarantinePlannerTest {
     }
 
     @Test
-    void a_search_does_not_retry_a_failed_mark_with_each_page() {
+    void a_search_does_not_retry_a_failed_marker_with_each_page() {
         IntStream.range(0, 400).forEach(i -> mint(key(i), null));
         AtomicInteger attempts = new AtomicInteger();
         disk.losses.marking = () -> {
@@ -222,7 +222,7 @@ class QuarantinePlannerTest {
     }
 
     @Test
-    void versions_beyond_the_size_of_a_record_are_not_kept() {
+    void versions_beyond_the_size_of_a_log_entry_are_not_kept() {
         for (int i = 0; i < QuarantinePlanner.MAX_MUTATIONS + 100; i++) {
             mint(key(i), null);
         }
@@ -233,7 +233,7 @@ class QuarantinePlannerTest {
     }
 
     @Test
-    void a_record_is_smaller_if_the_queue_of_the_log_is_small() {
+    void a_log_entry_is_smaller_if_the_queue_of_the_log_is_small() {
         long queuedBytes = 6_000;
         long bytes = PurgeLimits.DEFAULT.withQueue(queuedBytes).keptBytes();
         for (int i = 0; i < 100; i++) {
@@ -266,7 +266,7 @@ class QuarantinePlannerTest {
     }
 
     @Test
-    void hints_are_dropped_in_several_records_except_those_of_this_run() {
+    void hints_are_dropped_in_several_log_entries_except_those_of_this_boot() {
         int many = QuarantinePlanner.MAX_MUTATIONS + 100;
         for (int i = 0; i < many; i++) {
             mint(key(i), owner);

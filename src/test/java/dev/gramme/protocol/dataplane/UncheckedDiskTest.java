@@ -54,7 +54,7 @@ class UncheckedDiskTest {
     }
 
     @Test
-    void an_owner_does_not_vouch_for_its_copy() {
+    void an_owner_does_not_vouch_for_its_replica() {
         WitnessRequest request = new WitnessRequest(1, partition, nodes.ring.hash());
         // The first request starts the scan.
         ask(checked, request);
@@ -85,9 +85,9 @@ class UncheckedDiskTest {
         assertOnlyCheckedOwner(page, ListReply.Keys.class, reply -> reply.status() == ReplicaStatus.OK);
     }
 
-    private <R> void assertOnlyCheckedOwner(Message request, Class<R> replyType, Predicate<R> testifies) {
-        assertThat(replyType.cast(ask(checked, request))).matches(testifies);
-        assertThat(replyType.cast(ask(unchecked, request))).matches(testifies.negate());
+    private <R> void assertOnlyCheckedOwner(Message request, Class<R> replyType, Predicate<R> vouches) {
+        assertThat(replyType.cast(ask(checked, request))).matches(vouches);
+        assertThat(replyType.cast(ask(unchecked, request))).matches(vouches.negate());
     }
 
     private Message ask(NodeId owner, Message request) {

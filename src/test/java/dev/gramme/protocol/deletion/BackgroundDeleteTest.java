@@ -8,7 +8,7 @@ import dev.gramme.model.version.CausalContext;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Two nodes have saved different records of one delete. */
+/** Two nodes have saved different statuses of one delete. */
 class BackgroundDeleteTest {
     private static final NodeId LOW = new NodeId("a");
     private static final NodeId HIGH = new NodeId("b");

@@ -81,7 +81,7 @@ class BackgroundDeletesTest {
     }
 
     @Test
-    void a_repeated_request_does_not_begin_anew_without_the_owners_of_the_records() {
+    void a_repeated_request_does_not_begin_anew_without_the_owners_of_the_statuses() {
         node.deletes.begin("d", RANGE, 2, answers::add);
         store.pass(500);
         write("k0", "later", ACTOR, store.nowMillis);
@@ -220,26 +220,26 @@ class BackgroundDeletesTest {
         cancelAndForget("d");
         node.goOn();
         store.pass(10_000);
-        // Some keys may go before the node looks for the record.
+        // Some keys may go before the node looks for the status.
         assertTrue(keys() >= 5, "keys left: " + keys());
         assertEquals(State.CANCELLED, find(node, "d").state());
     }
 
-    /** A node that was cut off may hold such a record. */
+    /** A node that was cut off may hold such a status. */
     @Test
-    void a_delete_that_was_cancelled_and_forgotten_stays_cancelled_when_an_earlier_record_comes_back() {
+    void a_delete_that_was_cancelled_and_forgotten_stays_cancelled_when_an_earlier_status_comes_back() {
         store.refusesDeletes = true;
         node.deletes.begin("d", RANGE, 2, answers::add);
         store.pass(500);
         Content running = store.states
-                .get(BackgroundDeletes.RECORDS)
+                .get(BackgroundDeletes.STATUSES)
                 .siblings()
                 .getFirst()
                 .content();
         cancelAndForget("d");
         PutCommand earlier =
-                new PutCommand(BackgroundDeletes.RECORDS, CausalContext.EMPTY, 0, running, RequestOptions.DEFAULT);
-        store.write(BackgroundDeletes.RECORDS, earlier, UNKNOWN_ACTOR, 1);
+                new PutCommand(BackgroundDeletes.STATUSES, CausalContext.EMPTY, 0, running, RequestOptions.DEFAULT);
+        store.write(BackgroundDeletes.STATUSES, earlier, UNKNOWN_ACTOR, 1);
         store.pass(10_000);
         assertEquals(9, keys());
         assertEquals(State.CANCELLED, find(node, "d").state());
@@ -287,7 +287,7 @@ class BackgroundDeletesTest {
         assertEquals(List.of("late"), values("k1"));
     }
 
-    /** Both sides of a network partition go on from the same record. */
+    /** Both sides of a network partition go on from the same status. */
     @Test
     void a_write_that_replaces_one_version_more_has_another_idempotency_key() {
         CausalContext one = CausalContext.EMPTY.withDot(new Dot(7, 5));
@@ -297,7 +297,7 @@ class BackgroundDeletesTest {
     }
 
     @Test
-    void records_of_the_same_revision_have_different_idempotency_keys() {
+    void statuses_of_the_same_revision_have_different_idempotency_keys() {
         store.refusesDeletes = true;
         node.deletes.begin("d", RANGE, 2, answers::add);
         store.pass(2_000);
@@ -357,8 +357,8 @@ class BackgroundDeletesTest {
             node.deletes.begin("later" + i, RANGE, 2, answers::add);
             store.pass(500);
         }
-        int records = store.states.get(BackgroundDeletes.RECORDS).siblings().size();
-        assertEquals(BackgroundDeletes.MAX_OVER + 1, records);
+        int statuses = store.states.get(BackgroundDeletes.STATUSES).siblings().size();
+        assertEquals(BackgroundDeletes.MAX_OVER + 1, statuses);
         assertEquals(State.DONE, find(node, "later39").state());
     }
 

@@ -39,7 +39,7 @@ class FailingDeletesTest {
     void a_finished_delete_is_not_repeated_even_if_it_is_no_longer_listed() {
         atEachRequest(job -> {
             job.finish();
-            job.store.states.remove(BackgroundDeletes.RECORDS);
+            job.store.states.remove(BackgroundDeletes.STATUSES);
             job.fill();
             job.finish();
             assertThat(job.keysLeft()).isEqualTo(KEYS);
@@ -47,16 +47,16 @@ class FailingDeletesTest {
     }
 
     @Test
-    void a_confirmed_cancellation_outlasts_the_return_of_an_earlier_record() {
+    void a_confirmed_cancellation_outlasts_the_return_of_an_earlier_status() {
         atEachRequest(job -> {
             job.store.refusesDeletes = true;
             job.begin();
             job.begin();
-            VersionSet running = job.store.states.get(BackgroundDeletes.RECORDS);
+            VersionSet running = job.store.states.get(BackgroundDeletes.STATUSES);
             if (job.cancel() instanceof DeleteAnswer.Failed) {
                 assertThat(job.cancel()).isInstanceOf(DeleteAnswer.Found.class);
             }
-            job.store.states.put(BackgroundDeletes.RECORDS, running);
+            job.store.states.put(BackgroundDeletes.STATUSES, running);
             job.store.refusesDeletes = false;
             job.store.pass(1_500);
             assertThat(job.keysLeft()).isEqualTo(KEYS);

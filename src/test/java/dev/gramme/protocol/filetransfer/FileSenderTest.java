@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FileSenderTest {
     @ParameterizedTest
     @ValueSource(ints = {16, 17})
-    void files_with_strong_keys_go_only_to_members_that_can_read_plain_pasts(int format) {
+    void files_with_strong_keys_go_only_to_members_that_can_read_pre_consensus_histories(int format) {
         MiniCluster two = new MiniCluster(2, 2);
         NodeId source = two.ids.getFirst();
         NodeId receiver = two.ids.getLast();
@@ -38,7 +38,7 @@ class FileSenderTest {
         List<ReplicaStatus> answers = new ArrayList<>();
         two.lost = flight -> flight.message() instanceof FilePiece piece && answers.add(piece.status());
 
-        // A copy in progress, because the partition is too small for a new one.
+        // A transfer in progress, because the partition is too small for a new one.
         two.deliver(receiver, source, new FileRequest(1, 0, two.ring.hash(), 7, Bytes.EMPTY, 1_000, 0));
 
         assertThat(answers).hasSize(1);

@@ -13,7 +13,7 @@ final class ListedFiles implements FileTransferStore, FileTransfers.Receiver {
     int uncheckedSlices;
 
     @Override
-    public FileTransferStore bulk() {
+    public FileTransferStore fileTransfers() {
         return this;
     }
 

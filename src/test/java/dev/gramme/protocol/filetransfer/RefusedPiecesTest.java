@@ -94,13 +94,13 @@ class RefusedPiecesTest {
 
     @ParameterizedTest
     @CsvSource({"1, OUTDATED", "20, OK"})
-    void an_idle_copy_is_closed_unless_the_source_was_paused(int tickSeconds, ReplicaStatus status) {
+    void an_idle_transfer_is_closed_unless_the_source_was_paused(int tickSeconds, ReplicaStatus status) {
         source.handle(RECEIVER, first, atSecond(0));
-        long copy = answer().transferId();
+        long transferId = answer().transferId();
         for (int second = 0; second <= 20; second += tickSeconds) {
             source.tick(atSecond(second));
         }
-        source.handle(RECEIVER, request(copy, first.ring()), atSecond(20));
+        source.handle(RECEIVER, request(transferId, first.ring()), atSecond(20));
 
         assertThat(answer().status()).isEqualTo(status);
     }
@@ -120,8 +120,8 @@ class RefusedPiecesTest {
         assertThat(source.isBusy()).isFalse();
     }
 
-    private static FileRequest request(long copy, long ring) {
-        return new FileRequest(1, FiveNodes.PARTITION, ring, copy, Bytes.EMPTY, 1_000, 0);
+    private static FileRequest request(long transferId, long ring) {
+        return new FileRequest(1, FiveNodes.PARTITION, ring, transferId, Bytes.EMPTY, 1_000, 0);
     }
 
     private FilePiece answer() {

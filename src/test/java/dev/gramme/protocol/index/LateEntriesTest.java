@@ -29,7 +29,7 @@ class LateEntriesTest {
     private final NodeId owner = nodes.ids.getFirst();
 
     @Test
-    void a_late_copy_does_not_bring_back_an_entry_whose_removal_was_purged() {
+    void a_late_duplicate_does_not_bring_back_an_entry_whose_removal_was_purged() {
         nodes.lost = flight -> flight.message() instanceof IndexReply;
         EntryState present = new EntryState(HybridLogicalClock.firstOf(nodes.wallMillis()), true, 0);
         deliver(present);

@@ -71,7 +71,7 @@ class PassesTest implements IndexStore {
     }
 
     @Test
-    void marks_are_listed_beyond_a_page_that_ends_early() {
+    void markers_are_listed_beyond_a_page_that_ends_early() {
         isIncomplete = false;
 
         pass(30_000);

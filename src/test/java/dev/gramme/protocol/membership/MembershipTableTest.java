@@ -67,7 +67,7 @@ class MembershipTableTest {
     }
 
     @Test
-    void a_suspicion_that_arrives_before_the_record_holds_too() {
+    void a_suspicion_that_arrives_before_the_descriptor_holds_too() {
         membershipTable.learn(new Rumour.Accused(A, 5, true, B));
         assertEquals(5, membershipTable.highestIncarnation(A));
         membershipTable.learn(descriptor("a", 1, 5));
@@ -111,7 +111,7 @@ class MembershipTableTest {
     private static Rumour rumour(Random random) {
         String name = random.nextBoolean() ? "a" : "b";
         int incarnation = random.nextInt(4);
-        // One process never sends two different records with the same incarnation.
+        // One process never sends two different descriptors with the same incarnation.
         return random.nextBoolean()
                 ? new Rumour.Alive(descriptor(name, random.nextInt(2), incarnation))
                 : new Rumour.Accused(new NodeId(name), incarnation, random.nextBoolean(), A);

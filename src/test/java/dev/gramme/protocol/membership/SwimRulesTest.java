@@ -45,7 +45,7 @@ class SwimRulesTest {
 
         @Override
         public void contact(String address, boolean everything) {
-            assertTrue(everything, "only a node that looks for seeds sends just its own record");
+            assertTrue(everything, "only a node that looks for seeds sends just its own descriptor");
             contacts.add(address);
         }
 
@@ -67,7 +67,7 @@ class SwimRulesTest {
     }
 
     @Test
-    void a_restarted_node_with_a_slow_clock_is_sent_its_earlier_record_at_its_new_address() {
+    void a_restarted_node_with_a_slow_clock_is_sent_its_earlier_descriptor_at_its_new_address() {
         meet("a", 1, 5);
         MemberDescriptor again = MembershipTableTest.descriptor("a", 2, 3);
         assertEquals(SenderKind.RIVAL, swim.introduce(again));
@@ -215,7 +215,7 @@ class SwimRulesTest {
         hear(B, 1, new Rumour.Alive(MembershipTableTest.descriptor("a", 1, 5)));
         assertFalse(swim.descriptors().containsKey(A));
         hear(B, 1, new Rumour.Alive(MembershipTableTest.descriptor("a", 2, 6)));
-        assertTrue(swim.descriptors().containsKey(A), "a later run may join again");
+        assertTrue(swim.descriptors().containsKey(A), "a later boot may join again");
     }
 
     @Test
@@ -256,7 +256,7 @@ class SwimRulesTest {
     }
 
     @Test
-    void an_unknown_process_at_a_members_address_is_asked_for_its_record() {
+    void an_unknown_process_at_a_members_address_is_asked_for_its_descriptor() {
         meet("a", 1, 5);
         sent.clear();
         swim.receive(A, new Message.Rumours(gossip(2)), gossip(2));
@@ -280,7 +280,7 @@ class SwimRulesTest {
     }
 
     @Test
-    void impossible_records_are_not_accepted() {
+    void impossible_descriptors_are_not_accepted() {
         assertEquals(Optional.empty(), CompatibilityCheck.rejection(MembershipTableTest.descriptor("a", 1, 5)));
         for (String address : List.of("", "nohost", "host:", "host:99999", "host:0", "a b:1", ":1", "::1:7", "[::1]")) {
             assertFalse(CompatibilityCheck.isAddress(address), address);

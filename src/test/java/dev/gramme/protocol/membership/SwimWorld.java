@@ -202,7 +202,7 @@ final class SwimWorld {
         return new NodeId("n" + number);
     }
 
-    /** As long as a real record, with addresses, a zone and a version. */
+    /** As long as a real descriptor, with addresses, a zone and a version. */
     static MemberDescriptor descriptor(int number) {
         return new MemberDescriptor(
                 id(number),

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class CurrentBootDotsTest {
     @Test
-    void dots_from_before_this_run_are_not_included() {
+    void dots_from_before_this_boot_are_not_included() {
         CurrentBootDots dots = new CurrentBootDots();
 
         dots.minted(new Dot(7, 100));

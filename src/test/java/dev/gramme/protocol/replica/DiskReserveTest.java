@@ -73,9 +73,9 @@ class DiskReserveTest {
     }
 
     @Test
-    void a_full_cluster_stores_the_record_of_a_background_delete() {
+    void a_full_cluster_stores_the_status_of_a_background_delete() {
         cluster.ids.forEach(cluster::fillUpToReserve);
-        Key jobs = BackgroundDeletes.RECORDS;
+        Key jobs = BackgroundDeletes.STATUSES;
 
         assertThat(cluster.put(cluster.nonOwner(jobs), cluster.command(jobs, CausalContext.EMPTY, "job")))
                 .isInstanceOf(PutOutcome.Written.class);

@@ -69,7 +69,7 @@ class ExpiringValuesTest {
     }
 
     @Test
-    void an_expired_value_is_absent_at_every_node_and_its_record_stays() {
+    void an_expired_value_is_absent_at_every_node_and_its_state_stays() {
         put(owner, NOTHING, "v", 10);
         four.pass(11_000);
         for (NodeId node : four.ids) {
@@ -81,7 +81,7 @@ class ExpiringValuesTest {
     }
 
     @Test
-    void read_repair_copies_an_expired_record_but_does_not_revive_the_value() {
+    void read_repair_copies_an_expired_state_but_does_not_revive_the_value() {
         NodeId late = four.owners(KEY).getLast();
         four.silentlyDown(late);
         put(owner, NOTHING, "v", 10);

@@ -32,7 +32,7 @@ class HintFencesTest {
     }
 
     @Test
-    void the_age_of_a_hint_from_before_this_run_is_unknown() {
+    void the_age_of_a_hint_from_before_this_boot_is_unknown() {
         note(false, PurgeFence.of(9));
 
         assertFalse(hintFences.isAtLeast(KEY, PurgeFence.of(1)));

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A copy that its receiver has not stored never counts: not for a quorum, and not as the delivery of a hint. */
+/** A state that its receiver has not stored never counts: not for a quorum, and not as the delivery of a hint. */
 class RefusedCopiesTest {
     private static final Key KEY = Key.of("b", "k");
 
@@ -66,7 +66,7 @@ class RefusedCopiesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"REFUSING_LOG", "STUCK_LOG"})
-    void the_copy_of_the_coordinator_counts_only_on_disk(Obstacle obstacle) {
+    void the_replica_of_the_coordinator_counts_only_on_disk(Obstacle obstacle) {
         obstruct(coordinator, obstacle);
 
         assertThat(put(true)).isInstanceOf(PutOutcome.Indeterminate.class);

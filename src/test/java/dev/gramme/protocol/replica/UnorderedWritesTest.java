@@ -77,7 +77,7 @@ class UnorderedWritesTest {
     }
 
     @Test
-    void a_stray_write_that_loses_is_saved_with_its_key() {
+    void an_unordered_write_that_loses_is_saved_with_its_key() {
         holds(last, UNORDERED, STRONG_SINCE + 1);
         three.put(first, KEY, CausalContext.EMPTY, "agreed");
 
@@ -89,7 +89,7 @@ class UnorderedWritesTest {
     }
 
     @Test
-    void a_stray_write_survives_an_adoption_that_loses_against_a_rival() {
+    void an_unordered_write_survives_an_adoption_that_loses_against_a_rival() {
         holds(first, UNORDERED, STRONG_SINCE + 1);
         three.lost = flight -> flight.message() instanceof VoteRequest.Accept;
         three.send(first, new GetCommand(KEY, RequestOptions.DEFAULT.withTimeoutMillis(50)));
@@ -125,7 +125,7 @@ class UnorderedWritesTest {
     }
 
     @Test
-    void a_stray_delete_that_loses_is_saved() {
+    void an_unordered_delete_that_loses_is_saved() {
         holds(last, Content.delete(), STRONG_SINCE + 1);
         three.put(first, KEY, CausalContext.EMPTY, "agreed");
 
@@ -133,7 +133,7 @@ class UnorderedWritesTest {
     }
 
     @Test
-    void a_delete_that_has_emptied_the_bucket_is_no_stray_write() {
+    void a_delete_that_has_emptied_the_bucket_is_no_unordered_write() {
         holds(last, Content.delete(), STRONG_SINCE - 1);
         three.put(first, KEY, CausalContext.EMPTY, "agreed");
 
@@ -187,7 +187,7 @@ class UnorderedWritesTest {
     }
 
     @Test
-    void a_key_without_a_plain_past_stores_nothing_more() {
+    void a_key_without_a_pre_consensus_history_stores_nothing_more() {
         three.ids.forEach(id -> three.setView(id, viewWithVersions()));
         three.put(first, KEY, CausalContext.EMPTY, "first");
         three.put(first, KEY, CausalContext.EMPTY, "second");
@@ -196,7 +196,7 @@ class UnorderedWritesTest {
     }
 
     @Test
-    void no_plain_past_is_recorded_while_a_member_is_older() {
+    void no_pre_consensus_history_is_recorded_while_a_member_is_older() {
         olderFormats.put(last, 16);
         agreeAfterDelete();
 
@@ -204,7 +204,7 @@ class UnorderedWritesTest {
     }
 
     @Test
-    void messages_and_backups_carry_the_plain_past_except_to_older_members() {
+    void messages_and_backups_carry_the_pre_consensus_history_except_to_older_members() {
         agreeAfterDelete();
         VersionSet state = three.held(first, KEY);
         List<Message.KeyState> entries = List.of(new Message.KeyState(KEY, StateDigest.of(state), state));

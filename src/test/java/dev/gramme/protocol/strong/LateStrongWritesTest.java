@@ -69,7 +69,7 @@ class LateStrongWritesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 50_000})
-    void a_copy_that_arrives_after_the_key_has_forgotten_it_does_nothing(int hybridClockLeadMillis) {
+    void a_duplicate_that_arrives_after_the_key_has_forgotten_it_does_nothing(int hybridClockLeadMillis) {
         long seenTime = HybridLogicalClock.firstOf(cluster.wallMillis() + hybridClockLeadMillis);
         Action tooLargeForOffer = put("x".repeat(66_000)).action();
         List<MiniCluster.Flight> held = new ArrayList<>();
@@ -133,7 +133,7 @@ class LateStrongWritesTest {
     void only_an_older_proposer_must_get_a_write_while_it_is_fresh(int format) {
         setFormat(format);
         List<Message.CoordinatePut> sent = new ArrayList<>();
-        cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut copy && sent.add(copy);
+        cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut duplicate && sent.add(duplicate);
         cluster.send(entry, put("v").withTimeoutMillis(30_000));
         cluster.pass(WINDOW.freshMillis());
         int whileFresh = sent.size();

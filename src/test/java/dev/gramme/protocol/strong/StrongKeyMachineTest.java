@@ -134,7 +134,7 @@ class StrongKeyMachineTest {
     }
 
     @Test
-    void late_copies_of_a_lock_and_its_release_do_not_write_again() {
+    void late_duplicates_of_a_lock_and_its_release_do_not_write_again() {
         Dot first = lock(0, 1);
         alone(0, release(first, "{\"n\":5}"));
         round(0, 1, 1);
@@ -375,7 +375,7 @@ class StrongKeyMachineTest {
     }
 
     @Test
-    void the_record_of_a_running_transaction_is_not_replaced_by_a_restore() {
+    void the_status_of_a_running_transaction_is_not_replaced_by_a_restore() {
         Version ended = new Version(
                 new Dot(9, 1), 9, Content.value(Bytes.utf8("ended"), "").withExpiry(2 * START_MILLIS));
         PutCommand restore = new PutCommand(

@@ -151,7 +151,7 @@ class StrongReadTest {
     }
 
     @Test
-    void a_stray_write_is_adopted_before_it_is_returned() {
+    void an_unordered_write_is_adopted_before_it_is_returned() {
         nodes.owners(owners.key).forEach(owner -> owners.store(owner, Register.alone(NEW.latestValue())));
         read();
 

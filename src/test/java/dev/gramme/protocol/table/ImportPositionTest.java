@@ -52,12 +52,12 @@ class ImportPositionTest {
 
     @Test
     void the_table_has_the_state_of_the_last_export_that_it_accepted() {
-        assertThat(LongStream.range(0, 500)).allMatch(seed -> staysRight(seed, "no objection"));
+        assertThat(LongStream.range(0, 500)).allMatch(seed -> staysRight(seed, "no rejection"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"gap", "overlaps", "already past", "unfinished"})
-    void each_objection_is_needed(String rejection) {
+    void each_rejection_is_needed(String rejection) {
         assertThat(LongStream.range(0, 500)).anyMatch(seed -> !staysRight(seed, rejection));
     }
 

@@ -49,7 +49,7 @@ class FenceDiscoveryTest {
         joiningNode.ownerAnswers(A, PurgeFence.of(9), PurgeFence.NONE);
         assertEquals(
                 List.of(new Mutation.DropHint(P, KEY, B), new Mutation.PromiseFence(P, PurgeFence.of(9))),
-                store.records.getFirst());
+                store.logEntries.getFirst());
         assertEquals(PurgeFence.HIGHEST, joiningNode.fences.minimumMergeFence(P), "the promise is not durable yet");
         joiningNode.lastWriteFinished(true);
 
@@ -69,7 +69,7 @@ class FenceDiscoveryTest {
         assertEquals(PurgeFence.HIGHEST, joiningNode.fences.minimumHintFence(P));
         joiningNode.ownerAnswers(C, PurgeFence.of(5), PurgeFence.of(5));
 
-        assertEquals(List.of(), store.records);
+        assertEquals(List.of(), store.logEntries);
         assertEquals(PurgeFence.of(5), joiningNode.fences.minimumHintFence(P));
     }
 
@@ -83,7 +83,7 @@ class FenceDiscoveryTest {
         joiningNode.ownerAnswers(B, PurgeFence.of(9), PurgeFence.NONE);
         joiningNode.ownerAnswers(C, PurgeFence.of(9), PurgeFence.of(9));
 
-        assertTrue(store.records.getFirst().contains(new Mutation.DropHint(P, KEY, B)));
+        assertTrue(store.logEntries.getFirst().contains(new Mutation.DropHint(P, KEY, B)));
     }
 
     @Test
@@ -108,7 +108,7 @@ class FenceDiscoveryTest {
         member.ownerAnswers(owners.get(2), PurgeFence.of(9), PurgeFence.NONE);
         member.purge.tick(member.event());
 
-        assertEquals(List.of(List.of(new Mutation.Purge(P, PurgeFence.of(5), List.of()))), store.records);
+        assertEquals(List.of(List.of(new Mutation.Purge(P, PurgeFence.of(5), List.of()))), store.logEntries);
         assertFalse(member.purge.knowsFences());
         member.lastWriteFinished(true);
         member.purge.tick(member.event());
@@ -171,7 +171,7 @@ class FenceDiscoveryTest {
         for (int p = 0; p < partitions; p++) {
             joiningNode.purge.tick(joiningNode.event());
             assertEquals(p + 1, store.hintScans);
-            assertTrue(store.records.get(p).contains(new Mutation.PromiseFence(p, PurgeFence.of(9))));
+            assertTrue(store.logEntries.get(p).contains(new Mutation.PromiseFence(p, PurgeFence.of(9))));
         }
     }
 
@@ -211,13 +211,13 @@ class FenceDiscoveryTest {
     @Test
     void a_joining_node_with_older_data_accepts_nothing_until_that_is_durably_quarantined() {
         store.holds = true;
-        store.recordsOfHints = 1;
+        store.logEntriesOfHints = 1;
         store.canMarkIncomplete = false;
         PurgeFixture.Node node = fixture.node(D, joining(RING));
         List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.of(9)));
         node.lastWriteFinished(true);
         node.pass(20);
-        assertThat(store.records).containsExactly(List.of(new Mutation.DropHint(P, KEY, B)));
+        assertThat(store.logEntries).containsExactly(List.of(new Mutation.DropHint(P, KEY, B)));
 
         store.canMarkIncomplete = true;
         node.pass(10);
@@ -226,7 +226,7 @@ class FenceDiscoveryTest {
         assertEquals(1, store.failedQuarantines);
 
         node.pass(10);
-        assertThat(store.records.getLast()).contains(new Mutation.QuarantinePartition(P));
+        assertThat(store.logEntries.getLast()).contains(new Mutation.QuarantinePartition(P));
         node.lastWriteFinished(true);
         assertEquals(PurgeFence.of(9), node.fences.minimumMergeFence(P));
     }

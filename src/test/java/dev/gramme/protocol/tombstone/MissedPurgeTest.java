@@ -30,7 +30,7 @@ class MissedPurgeTest {
     private final RecordingPurgeStore store = fixture.store;
 
     @Test
-    void one_record_quarantines_data_and_holds_the_promise_and_the_purged_fence() {
+    void one_log_entry_quarantines_data_and_holds_the_promise_and_the_purged_fence() {
         store.holds = true;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
 
@@ -42,15 +42,15 @@ class MissedPurgeTest {
                         new Mutation.DropHint(P, KEY, B),
                         new Mutation.PromiseFence(P, PurgeFence.of(7)),
                         new Mutation.QuarantinePartition(P, PurgeFence.of(7)))),
-                store.records);
-        assertEquals(PurgeFence.NONE, owner.fences.fence(P), "the record is not durable yet");
+                store.logEntries);
+        assertEquals(PurgeFence.NONE, owner.fences.fence(P), "the log entry is not durable yet");
         assertEquals(PurgeFence.of(7), owner.fences.minimumHintFence(P), "older hints are refused already");
         owner.lastWriteFinished(true);
         assertEquals(PurgeFence.of(7), owner.fences.fence(P));
     }
 
     @Test
-    void versions_that_the_node_wrote_in_this_run_stay() {
+    void versions_that_the_node_wrote_in_this_boot_stay() {
         store.holds = true;
         Mutation minted = new Mutation.SetState(P, KEY, VersionSet.EMPTY);
         store.minted = List.of(minted);
@@ -58,7 +58,7 @@ class MissedPurgeTest {
 
         owner.hearsOfPurge(PurgeFence.of(7));
 
-        List<Mutation> logEntry = store.records.getFirst();
+        List<Mutation> logEntry = store.logEntries.getFirst();
         assertEquals(minted, logEntry.getLast());
         assertEquals(new Mutation.QuarantinePartition(P, PurgeFence.of(7)), logEntry.get(logEntry.size() - 2));
     }
@@ -72,13 +72,13 @@ class MissedPurgeTest {
         store.hasJustWritten = false;
         store.minted = null;
         owner.retry();
-        assertEquals(0, store.records.size());
+        assertEquals(0, store.logEntries.size());
         assertEquals(0, store.timesMarkedIncomplete);
 
         store.minted = List.of();
         owner.retry();
 
-        assertEquals(1, store.records.size());
+        assertEquals(1, store.logEntries.size());
     }
 
     @Test
@@ -90,12 +90,12 @@ class MissedPurgeTest {
         owner.fences.observe(1, PurgeFence.NONE, PurgeFence.of(8));
 
         owner.retry();
-        assertEquals(List.of(), store.records);
+        assertEquals(List.of(), store.logEntries);
         assertTrue(owner.purge.isBusy());
 
         store.searched = -1;
         owner.retry();
-        assertEquals(1, store.records.size());
+        assertEquals(1, store.logEntries.size());
     }
 
     @Test
@@ -108,12 +108,12 @@ class MissedPurgeTest {
         owner.fences.observe(1, PurgeFence.NONE, PurgeFence.of(8));
         owner.retry();
 
-        assertEquals(1, store.records.size());
-        assertTrue(store.records.getFirst().contains(new Mutation.QuarantinePartition(1, PurgeFence.of(8))));
+        assertEquals(1, store.logEntries.size());
+        assertTrue(store.logEntries.getFirst().contains(new Mutation.QuarantinePartition(1, PurgeFence.of(8))));
     }
 
     @Test
-    void partitions_are_quarantined_in_turn_each_after_the_record_of_the_one_before() {
+    void partitions_are_quarantined_in_turn_each_after_the_log_entry_of_the_one_before() {
         store.holds = true;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(8, A, B, C)));
         for (int p = 0; p < 3; p++) {
@@ -122,7 +122,7 @@ class MissedPurgeTest {
         owner.purge.eventEnded(owner.event());
         owner.retry();
         assertEquals(1, store.hintScans);
-        assertEquals(1, store.records.size());
+        assertEquals(1, store.logEntries.size());
 
         owner.lastWriteFinished(false);
         owner.retry();
@@ -133,36 +133,36 @@ class MissedPurgeTest {
 
         assertEquals(4, store.hintScans);
         assertTrue(
-                store.records.get(1).contains(new Mutation.QuarantinePartition(1, PurgeFence.of(7))),
+                store.logEntries.get(1).contains(new Mutation.QuarantinePartition(1, PurgeFence.of(7))),
                 "the failed one waits for its turn");
-        assertTrue(store.records.get(2).contains(new Mutation.QuarantinePartition(2, PurgeFence.of(7))));
-        assertTrue(store.records.get(3).contains(new Mutation.QuarantinePartition(0, PurgeFence.of(7))));
+        assertTrue(store.logEntries.get(2).contains(new Mutation.QuarantinePartition(2, PurgeFence.of(7))));
+        assertTrue(store.logEntries.get(3).contains(new Mutation.QuarantinePartition(0, PurgeFence.of(7))));
     }
 
     @Test
-    void hints_that_do_not_fit_into_the_record_are_dropped_before_it() {
+    void hints_that_do_not_fit_into_the_log_entry_are_dropped_before_it() {
         store.holds = true;
-        store.recordsOfHints = 2;
+        store.logEntriesOfHints = 2;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
 
         owner.hearsOfPurge(PurgeFence.of(7));
         owner.retry();
-        assertEquals(1, store.records.size(), "the first record of hints is not finished");
+        assertEquals(1, store.logEntries.size(), "the first log entry of hints is not finished");
         owner.lastWriteFinished(true);
         owner.retry();
         owner.lastWriteFinished(false);
         owner.retry();
 
         List<Mutation> drop = List.of(new Mutation.DropHint(P, KEY, B));
-        assertEquals(drop, store.records.get(0));
-        assertEquals(drop, store.records.get(1));
-        assertTrue(store.records.get(2).contains(new Mutation.QuarantinePartition(P, PurgeFence.of(7))));
-        assertEquals(3, store.records.size());
+        assertEquals(drop, store.logEntries.get(0));
+        assertEquals(drop, store.logEntries.get(1));
+        assertTrue(store.logEntries.get(2).contains(new Mutation.QuarantinePartition(P, PurgeFence.of(7))));
+        assertEquals(3, store.logEntries.size());
         assertEquals(1, store.timesMarkedIncomplete);
     }
 
     @Test
-    void a_refused_record_changes_nothing_and_is_retried() {
+    void a_refused_log_entry_changes_nothing_and_is_retried() {
         store.holds = true;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
         owner.hearsOfPurge(PurgeFence.of(7));
@@ -173,7 +173,7 @@ class MissedPurgeTest {
         assertEquals(PurgeFence.NONE, owner.fences.minimumHintFence(P));
         assertEquals(1, store.failedQuarantines);
         owner.retry();
-        assertEquals(2, store.records.size());
+        assertEquals(2, store.logEntries.size());
         owner.lastWriteFinished(true);
         assertEquals(PurgeFence.of(7), owner.fences.fence(P));
     }
@@ -184,14 +184,14 @@ class MissedPurgeTest {
         store.writable = false;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
         owner.hearsOfPurge(PurgeFence.of(7));
-        assertEquals(0, store.records.size());
+        assertEquals(0, store.logEntries.size());
         assertEquals(0, store.timesMarkedIncomplete);
 
         store.writable = true;
         owner.purge.tick(owner.event());
         owner.purge.eventEnded(owner.event());
 
-        assertEquals(1, store.records.size());
+        assertEquals(1, store.logEntries.size());
     }
 
     @Test
@@ -201,7 +201,7 @@ class MissedPurgeTest {
 
         member.hearsOfPurge(PurgeFence.of(7));
 
-        assertTrue(store.records.getFirst().contains(new Mutation.QuarantinePartition(P, PurgeFence.NONE)));
+        assertTrue(store.logEntries.getFirst().contains(new Mutation.QuarantinePartition(P, PurgeFence.NONE)));
     }
 
     @Test
@@ -233,7 +233,7 @@ class MissedPurgeTest {
         }
         owner.hearsOfPurge(PurgeFence.of(7));
 
-        assertEquals(expected.equals("waits"), store.records.isEmpty());
+        assertEquals(expected.equals("waits"), store.logEntries.isEmpty());
         assertEquals(expected.equals("quarantines"), store.timesMarkedIncomplete > 0);
     }
 

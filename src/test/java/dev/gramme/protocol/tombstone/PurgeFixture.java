@@ -173,7 +173,7 @@ final class PurgeFixture {
             }
         }
 
-        /** The last record becomes durable or fails. */
+        /** The last log entry becomes durable or fails. */
         void lastWriteFinished(boolean durable) {
             ReplicaStatus status = durable ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL;
             store.writeWaiters.ended(store.writeId(), status, event());

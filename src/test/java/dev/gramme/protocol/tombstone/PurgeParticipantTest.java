@@ -37,11 +37,11 @@ class PurgeParticipantTest {
 
         member.purge.handle(B, raise, member.event());
         assertEquals(new PurgeReply.Done(1, ReplicaStatus.NOT_OWNER, PurgeFence.NONE, false), store.sent.getLast());
-        assertEquals(List.of(), store.records);
+        assertEquals(List.of(), store.logEntries);
 
         member.nonMembers.remove(D);
         member.purge.handle(B, raise, member.event());
-        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.records);
+        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.logEntries);
     }
 
     @Test
@@ -55,11 +55,11 @@ class PurgeParticipantTest {
                 new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, bootId),
                 member.event());
         member.purge.tick(member.event());
-        assertEquals(List.of(), store.records);
+        assertEquals(List.of(), store.logEntries);
 
         store.hasOlderRequests = false;
         member.purge.tick(member.event());
-        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.records);
+        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.logEntries);
 
         member.lastWriteFinished(true);
         assertEquals(new PurgeReply.Done(1, ReplicaStatus.OK, PurgeFence.of(9), false), store.sent.getLast());
@@ -75,11 +75,11 @@ class PurgeParticipantTest {
                 B,
                 new PurgeRequest.Raise(1, P, RING.hash(), PurgeFence.of(9), PurgeFence.NONE, bootId),
                 member.event());
-        assertEquals(List.of(), store.records);
+        assertEquals(List.of(), store.logEntries);
 
         store.hasJustWritten = false;
         member.purge.tick(member.event());
-        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.records);
+        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.logEntries);
     }
 
     @Test
@@ -95,7 +95,7 @@ class PurgeParticipantTest {
         store.hasOlderRequests = false;
         member.nanos += 2_000_000L * PurgeRounds.RETRY_MILLIS;
         member.purge.tick(member.event());
-        assertEquals(List.of(), store.records);
+        assertEquals(List.of(), store.logEntries);
     }
 
     @Test
@@ -117,6 +117,6 @@ class PurgeParticipantTest {
                 List.of(new PurgeReply.Keys(
                         1, ReplicaStatus.NOT_COLLECTING, PurgeFence.NONE, PurgeFence.NONE, 0, List.of())),
                 store.sent);
-        assertEquals(List.of(), store.records);
+        assertEquals(List.of(), store.logEntries);
     }
 }

@@ -71,7 +71,7 @@ class PurgeRefusalsTest {
         cause(obstacle);
         raise();
 
-        assertThat(store.records).isEmpty();
+        assertThat(store.logEntries).isEmpty();
         assertThat(store.sent).doesNotContain(done(false));
     }
 
@@ -87,15 +87,15 @@ class PurgeRefusalsTest {
     }
 
     @Test
-    void a_former_owner_promises_only_when_it_has_dropped_its_copy() {
+    void a_former_owner_promises_only_when_it_has_dropped_its_replica() {
         member = start(nonOwner());
         store.holds = true;
         raise();
-        assertThat(store.records).isEmpty();
+        assertThat(store.logEntries).isEmpty();
 
         store.holds = false;
         raise();
-        assertThat(store.records).hasSize(1);
+        assertThat(store.logEntries).hasSize(1);
     }
 
     @Test
@@ -107,7 +107,7 @@ class PurgeRefusalsTest {
         member.lastWriteFinished(false);
         raise();
         assertThat(store.sent).doesNotContain(done(false));
-        assertThat(store.records).hasSize(2);
+        assertThat(store.logEntries).hasSize(2);
 
         member.lastWriteFinished(true);
         raise();
@@ -124,14 +124,14 @@ class PurgeRefusalsTest {
         member.lastWriteFinished(true);
         commit();
         assertThat(store.sent).endsWith(done(true), done(true));
-        assertThat(store.records).containsOnlyOnce(List.of(new Mutation.Purge(P, FENCE, KEYS)));
+        assertThat(store.logEntries).containsOnlyOnce(List.of(new Mutation.Purge(P, FENCE, KEYS)));
     }
 
     @Test
     void an_owner_that_has_forgotten_its_promise_has_missed_the_purge() {
         commit();
 
-        assertThat(store.records).isEmpty();
+        assertThat(store.logEntries).isEmpty();
         assertThat(member.fences.missedPurges()).isOne();
     }
 
@@ -165,11 +165,11 @@ class PurgeRefusalsTest {
         store.holds = true;
         store.canMarkIncomplete = false;
         member.hearsOfPurge(FENCE);
-        assertThat(store.records).isEmpty();
+        assertThat(store.logEntries).isEmpty();
 
         store.canMarkIncomplete = true;
         member.retry();
-        assertThat(store.records.getLast()).contains(new Mutation.QuarantinePartition(P, FENCE));
+        assertThat(store.logEntries.getLast()).contains(new Mutation.QuarantinePartition(P, FENCE));
     }
 
     @Test
@@ -184,7 +184,7 @@ class PurgeRefusalsTest {
     }
 
     @Test
-    void testimonies_about_an_earlier_purge_do_not_confirm_a_later_one() {
+    void purge_statuses_about_an_earlier_purge_do_not_confirm_a_later_one() {
         store.holds = true;
         List<Long> inquiries = new ArrayList<>();
         for (PurgeFence fence : List.of(PurgeFence.of(5), FENCE)) {
@@ -200,7 +200,7 @@ class PurgeRefusalsTest {
                         member.event()));
         member.purge.eventEnded(member.event());
 
-        assertThat(store.records).isEmpty();
+        assertThat(store.logEntries).isEmpty();
     }
 
     @Test
@@ -219,7 +219,7 @@ class PurgeRefusalsTest {
         member.knowledge.put(OWNER, PurgeReply.Knowledge.MISSED);
         member.hearsOfPurge(FENCE);
 
-        assertThat(store.records.getLast())
+        assertThat(store.logEntries.getLast())
                 .hasExactlyElementsOfTypes(Mutation.DropHint.class, Mutation.PromiseFence.class);
     }
 

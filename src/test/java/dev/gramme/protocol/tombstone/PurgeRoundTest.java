@@ -100,7 +100,7 @@ class PurgeRoundTest {
     }
 
     @Test
-    void a_promise_is_requested_above_all_fences_with_the_last_purge_and_the_run_that_confirmed_first() {
+    void a_promise_is_requested_above_all_fences_with_the_last_purge_and_the_boot_that_confirmed_first() {
         PurgeRound round = round(RING);
         PurgeFence highest = PurgeFence.NONE.next(60_000, 0);
         round.replied(A, new PurgeReply.Keys(1, ReplicaStatus.OK, highest, PurgeFence.of(5), 1, List.of(0)));

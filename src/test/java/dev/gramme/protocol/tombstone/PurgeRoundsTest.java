@@ -72,7 +72,7 @@ class PurgeRoundsTest {
         store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, false, null);
         PurgeFixture.Node leader = fixture.node(A, Topologies.settled(ring(64, A)));
         leader.pass(1_000);
-        assertEquals(PurgeRounds.MAX_ROUNDS, store.records.size(), "promises on their way to the disk");
+        assertEquals(PurgeRounds.MAX_ROUNDS, store.logEntries.size(), "promises on their way to the disk");
     }
 
     @Test

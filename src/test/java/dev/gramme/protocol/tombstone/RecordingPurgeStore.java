@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * sent.
  */
 final class RecordingPurgeStore implements PurgeStore, PartialEffects {
-    final List<List<Mutation>> records = new ArrayList<>();
+    final List<List<Mutation>> logEntries = new ArrayList<>();
     final List<Message> sent = new ArrayList<>();
     final List<PurgeReport> reports = new ArrayList<>();
     final WriteWaiters writeWaiters = new WriteWaiters();
@@ -39,8 +39,8 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     boolean hasJustWritten;
     boolean hasOlderRequests;
     PurgeFence promised = PurgeFence.NONE;
-    /** How many records of hints come before the one that sets a partition aside. */
-    int recordsOfHints;
+    /** How many log entries of hints come before the one that sets a partition aside. */
+    int logEntriesOfHints;
     /** The partition whose store can't be read; -1 for none. */
     int unreadable = -1;
     /** The partition whose search for own versions has not ended; -1 for none. */
@@ -62,7 +62,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     private PurgeFence purgedFence = PurgeFence.NONE;
     private long last;
 
-    /** The id of the last record. */
+    /** The id of the last log entry. */
     WriteId writeId() {
         return new WriteId(last);
     }
@@ -163,9 +163,9 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     public HintDrops hintDrops(int partition, PurgeFence fence, boolean keepOwnVersions) {
         hintsStayFrom = fence;
         hintScans++;
-        recordsOfHints--;
+        logEntriesOfHints--;
         return new HintDrops(
-                List.of(new Mutation.DropHint(partition, PurgeFixture.KEY, PurgeFixture.B)), recordsOfHints < 0);
+                List.of(new Mutation.DropHint(partition, PurgeFixture.KEY, PurgeFixture.B)), logEntriesOfHints < 0);
     }
 
     @Override
@@ -175,7 +175,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
 
     @Override
     public WriteId persist(List<Mutation> mutations) {
-        records.add(mutations);
+        logEntries.add(mutations);
         for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.Purge purge) {
                 purgedFence = PurgeFence.max(purgedFence, purge.purgedFence());

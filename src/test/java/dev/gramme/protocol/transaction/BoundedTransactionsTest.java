@@ -81,7 +81,7 @@ class BoundedTransactionsTest {
     }
 
     @Test
-    void a_node_settles_its_own_locks_if_the_owners_of_the_record_are_older() {
+    void a_node_settles_its_own_locks_if_the_owners_of_the_status_are_older() {
         SortedMap<NodeId, Integer> older = new TreeMap<>();
         nodes.view.liveness().keySet().forEach(id -> older.put(id, Formats.TRANSACTIONS));
         nodes.view = Views.of(nodes.view.topology(), nodes.view.liveness(), new TreeSet<>(), older, new TreeMap<>());
@@ -109,7 +109,7 @@ class BoundedTransactionsTest {
     }
 
     @Test
-    void while_one_key_is_unavailable_no_node_reads_the_record_or_releases_another_key_twice() {
+    void while_one_key_is_unavailable_no_node_reads_the_status_or_releases_another_key_twice() {
         nodes.fails = command ->
                 command.action() instanceof Action.Release && command.key().equals(key(1));
         nodes.run(1, transaction(5_000, puts(0, 2, LARGE)));
@@ -265,7 +265,7 @@ class BoundedTransactionsTest {
 
     private List<Transaction.Outcome> readWhileMemoryIsTaken(int millis) {
         nodes.apply(puts(20, 1, 2 * LARGE).getFirst().command());
-        // The two large transactions hold their memory until they fail to open their records.
+        // The two large transactions hold their memory until they fail to open their statuses.
         nodes.fails =
                 command -> List.of("t1", "t2").contains(command.key().name().text());
         nodes.delayMillis = command -> nodes.fails.test(command) ? millis : 10;

@@ -29,7 +29,7 @@ class FailingStepsTest {
     private static final Key ANN = Key.of("bank", "ann");
     private static final Key BOB = Key.of("bank", "bob");
     private static final Bytes NAME = Bytes.utf8("t");
-    private static final Key RECORD = TransactionStatus.keyOf(NAME);
+    private static final Key STATUS = TransactionStatus.keyOf(NAME);
     private static final PutOutcome UNKNOWN = new PutOutcome.Indeterminate(1, 2, "lost");
     private static final PutOutcome REFUSED = new PutOutcome.Failed(Failure.UNAVAILABLE, "no majority");
     private static final PutOutcome CONFLICT = new PutOutcome.Failed(Failure.CONDITION_FAILED, "another ETag");
@@ -82,7 +82,7 @@ class FailingStepsTest {
     }
 
     @Test
-    void a_commit_whose_last_copy_is_refused_may_have_acted() {
+    void a_commit_whose_last_duplicate_is_refused_may_have_acted() {
         report(Step.COMMIT, true, REFUSED);
         List<Transaction.Outcome> outcomes = run(1);
         nodes.pass(1_000);
@@ -93,13 +93,13 @@ class FailingStepsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_commit_that_conflicts_with_its_own_earlier_copy_is_written_once(boolean isRecordUnreadable) {
+    void a_commit_that_conflicts_with_its_own_earlier_duplicate_is_written_once(boolean isStatusUnreadable) {
         report(Step.COMMIT, true, CONFLICT);
-        nodes.isUnreadable = key -> isRecordUnreadable;
+        nodes.isUnreadable = key -> isStatusUnreadable;
         List<Transaction.Outcome> outcomes = run(1);
         nodes.pass(1_000);
 
-        assertAnswer(outcomes, isRecordUnreadable ? Answer.UNKNOWN : Answer.COMMITTED);
+        assertAnswer(outcomes, isStatusUnreadable ? Answer.UNKNOWN : Answer.COMMITTED);
         assertInTheEnd(true);
         assertThat(count(Step.OPEN)).isOne();
     }
@@ -120,7 +120,7 @@ class FailingStepsTest {
     @Test
     void an_aborted_coordinator_does_not_take_the_decision_of_another_attempt_for_its_own() {
         TransactionStatus refusal = TransactionStatus.decided(NAME, new Dot(9, 9), List.of(CONFLICT), List.of());
-        before(Step.COMMIT, () -> nodes.apply(put(RECORD, refusal.encode(60_000, 0))));
+        before(Step.COMMIT, () -> nodes.apply(put(STATUS, refusal.encode(60_000, 0))));
         List<Transaction.Outcome> outcomes = run(1);
         nodes.pass(500);
 
@@ -129,7 +129,7 @@ class FailingStepsTest {
     }
 
     @Test
-    void a_record_that_was_aborted_before_its_creation_was_confirmed_names_no_attempt() {
+    void a_status_that_was_aborted_before_its_creation_was_confirmed_names_no_attempt() {
         before(Step.OPEN, () -> {
             nodes.apply(nodes.commands.getFirst());
             abort();
@@ -144,7 +144,7 @@ class FailingStepsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_refused_lock_frees_the_other_keys_and_the_record_at_once(boolean isFirst) {
+    void a_refused_lock_frees_the_other_keys_and_the_status_at_once(boolean isFirst) {
         nodes.proposer = command -> command.key().equals(isFirst ? ANN : BOB) ? REFUSED : nodes.apply(command);
         List<Transaction.Outcome> outcomes = run(1);
         nodes.pass(1_000);
@@ -204,10 +204,10 @@ class FailingStepsTest {
     }
 
     @Test
-    void a_retry_that_cannot_read_the_record_does_not_know_the_outcome() {
+    void a_retry_that_cannot_read_the_status_does_not_know_the_outcome() {
         run(1);
         nodes.pass(500);
-        nodes.isUnreadable = RECORD::equals;
+        nodes.isUnreadable = STATUS::equals;
         List<Transaction.Outcome> outcomes = run(2);
         nodes.pass(1_000);
 
@@ -358,7 +358,7 @@ class FailingStepsTest {
     }
 
     private void abort() {
-        nodes.apply(put(RECORD, Content.delete()));
+        nodes.apply(put(STATUS, Content.delete()));
     }
 
     private List<Transaction.Outcome> run(int node) {

@@ -27,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SweepTest {
-    private static final Key RECORD = TransactionStatus.keyOf(Bytes.utf8("queued"));
+    private static final Key STATUS = TransactionStatus.keyOf(Bytes.utf8("queued"));
 
     @Test
     void an_open_transaction_without_locks_is_left_alone_until_the_default_deadline() {
@@ -41,14 +41,14 @@ class SweepTest {
                 null,
                 Bytes.EMPTY);
         Sweep sweep = new Sweep((partition, key) -> open);
-        sweep.entriesFor(new Mutation.SetState(0, RECORD, open), () -> VersionSet.EMPTY, new WriteId(1), at(0));
+        sweep.entriesFor(new Mutation.SetState(0, STATUS, open), () -> VersionSet.EMPTY, new WriteId(1), at(0));
         List<Key> overdue = new ArrayList<>();
 
         sweep.tick(at(4_800), (key, lock) -> overdue.add(key));
         assertThat(overdue).isEmpty();
 
         sweep.tick(at(5_000), (key, lock) -> overdue.add(key));
-        assertThat(overdue).containsExactly(RECORD);
+        assertThat(overdue).containsExactly(STATUS);
     }
 
     @Test
@@ -59,7 +59,7 @@ class SweepTest {
                 Ballot.NONE,
                 new Version(dot, 1, Content.value(Bytes.of(new byte[1 << 20]), "")),
                 Bytes.EMPTY,
-                new KeyLock(RECORD.name(), dot, dot),
+                new KeyLock(STATUS.name(), dot, dot),
                 Bytes.EMPTY);
         AtomicInteger reads = new AtomicInteger();
         Sweep sweep = new Sweep((partition, read) -> {
@@ -89,7 +89,7 @@ class SweepTest {
                     Ballot.NONE,
                     new Version(dot, 1, Content.delete()),
                     Bytes.EMPTY,
-                    new KeyLock(RECORD.name(), dot, dot),
+                    new KeyLock(STATUS.name(), dot, dot),
                     Bytes.EMPTY);
         });
         sweep.found(

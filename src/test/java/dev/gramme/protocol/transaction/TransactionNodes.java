@@ -43,7 +43,7 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The transactions of five nodes, over one copy of each key. */
+/** The transactions of five nodes, over one replica of each key. */
 final class TransactionNodes {
     static final int ROUND_MILLIS = 10;
 

@@ -62,7 +62,7 @@ class TransactionSafetyTest {
     }
 
     @Test
-    void locks_stay_while_their_record_is_unreadable() {
+    void locks_stay_while_their_status_is_unreadable() {
         nodes.fails = command -> command.action() instanceof Action.Release;
         begin();
         nodes.pass(100);
@@ -77,7 +77,7 @@ class TransactionSafetyTest {
     }
 
     @Test
-    void a_record_ends_only_when_all_writes_are_stored() {
+    void a_status_ends_only_when_all_writes_are_stored() {
         nodes.fails = command ->
                 command.action() instanceof Action.Release && command.key().equals(KEYS.getLast());
         begin();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Bytes like these are on the disks of running clusters, so they must never change. */
 class TransactionStatusTest {
     private static final Dot DOT = new Dot(1, 2);
-    private static final TransactionStatus RECORD = new TransactionStatus(
+    private static final TransactionStatus STATUS = new TransactionStatus(
             TransactionStatus.State.DECIDED,
             Bytes.utf8("digest"),
             new Dot(3, 4),
@@ -50,16 +50,16 @@ class TransactionStatusTest {
                     + "78742f706c61696e00000162047265616400000000000000070900";
 
     @Test
-    void a_record_is_written_in_the_frozen_layout() {
-        assertThat(HexFormat.of().formatHex(RECORD.encode(1_000, 0).value().array()))
+    void a_status_is_written_in_the_frozen_layout() {
+        assertThat(HexFormat.of().formatHex(STATUS.encode(1_000, 0).value().array()))
                 .isEqualTo(STORED);
     }
 
     @Test
-    void a_record_is_read_from_the_frozen_layout() {
+    void a_status_is_read_from_the_frozen_layout() {
         Key key = TransactionStatus.keyOf(Bytes.utf8("t"));
         Content stored = Content.value(Bytes.of(HexFormat.of().parseHex(STORED)), "");
         assertThat(TransactionStatus.Stored.decode(key, new Version(DOT, 7, stored)))
-                .isEqualTo(new TransactionStatus.Stored(key, DOT, 7, 1_000, RECORD));
+                .isEqualTo(new TransactionStatus.Stored(key, DOT, 7, 1_000, STATUS));
     }
 }

@@ -13,7 +13,7 @@ import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import org.junit.jupiter.api.Test;
 
-/** N falls from three to one, before the owner that stays has rebuilt its damaged copy. */
+/** N falls from three to one, before the owner that stays has rebuilt its damaged replica. */
 class DamagedReceiverTest {
     private static final Key KEY = Key.of("b", "k");
 
@@ -35,7 +35,7 @@ class DamagedReceiverTest {
     }
 
     @Test
-    void a_partition_without_any_intact_copy_stays_lost() {
+    void a_partition_without_any_intact_replica_stays_lost() {
         nodes.ids.forEach(this::damage);
         nodes.pass(5_000);
         damage(staying);

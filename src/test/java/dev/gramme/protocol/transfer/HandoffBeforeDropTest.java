@@ -39,7 +39,7 @@ class HandoffBeforeDropTest {
         FULL_DISK,
         UNREADABLE_STATES,
         UNREADABLE_HINTS,
-        UNWRITABLE_MARK,
+        UNWRITABLE_MARKER,
         UNREACHABLE_OWNERS
     }
 
@@ -66,7 +66,7 @@ class HandoffBeforeDropTest {
         disk.hintsUnreadable = obstacle == Obstacle.UNREADABLE_HINTS;
         nodes.refused = flight -> obstacle == Obstacle.UNREACHABLE_OWNERS;
         disk.losses.marking = () -> {
-            if (obstacle == Obstacle.UNWRITABLE_MARK) {
+            if (obstacle == Obstacle.UNWRITABLE_MARKER) {
                 // The node logs this exception.
                 RuntimeException broken = new StoreBrokenException("broken by the test");
                 broken.setStackTrace(new StackTraceElement[0]);

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A full disk refuses the record that drops a partition, while the ring may change. */
+/** A full disk refuses the log entry that drops a partition, while the ring may change. */
 class PartitionCleanupTest {
     private static final NodeId SELF = new NodeId("n1");
     private static final NodeId OTHER = new NodeId("n2");

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The source of a bulk copy falls silent after 100 of 120 MiB. */
+/** The source of a file transfer falls silent after 100 of 120 MiB. */
 class PausedSourceTest extends TransferFixture implements FileTransferStore {
     private static final Bytes MEBIBYTE = Bytes.of(new byte[1 << 20]);
     private static final int PIECES = 120;
@@ -29,7 +29,7 @@ class PausedSourceTest extends TransferFixture implements FileTransferStore {
     private NodeId source;
 
     @BeforeEach
-    void copyUntilThePause() {
+    void transferUntilThePause() {
         fill();
         nodes.disks.values().forEach(disk -> disk.bulk = this);
         nodes.lost = flight -> {
@@ -63,7 +63,7 @@ class PausedSourceTest extends TransferFixture implements FileTransferStore {
     }
 
     @Test
-    void a_copy_resumes_after_a_silence_that_is_short_for_its_size() {
+    void a_transfer_resumes_after_a_silence_that_is_short_for_its_size() {
         pass(30_000);
 
         expectInstalled(PIECES);
@@ -71,7 +71,7 @@ class PausedSourceTest extends TransferFixture implements FileTransferStore {
     }
 
     @Test
-    void a_copy_resumes_however_long_the_process_of_its_source_was_stopped() {
+    void a_transfer_resumes_however_long_the_process_of_its_source_was_stopped() {
         nodes.publish(source, Liveness.DOWN);
         nodes.pause(3_600_000);
         pass(1_000);
@@ -80,7 +80,7 @@ class PausedSourceTest extends TransferFixture implements FileTransferStore {
     }
 
     @Test
-    void a_copy_starts_over_after_a_long_silence_and_a_restart_of_its_source() {
+    void a_transfer_starts_over_after_a_long_silence_and_a_restart_of_its_source() {
         pass(20_000);
         nodes.down(source);
         nodes.pause(3_600_000);
@@ -91,7 +91,7 @@ class PausedSourceTest extends TransferFixture implements FileTransferStore {
     }
 
     @Test
-    void a_copy_starts_over_with_another_owner_when_its_source_is_removed_by_force() {
+    void a_transfer_starts_over_with_another_owner_when_its_source_is_removed_by_force() {
         nodes.down(source);
         pass(20_000);
         four.proposal = four.proposal.without(new TreeSet<>(List.of(source)));

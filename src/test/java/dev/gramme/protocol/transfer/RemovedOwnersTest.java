@@ -63,7 +63,7 @@ class RemovedOwnersTest {
     }
 
     @Test
-    void a_cancelled_change_clears_the_marks_even_after_a_restart() {
+    void a_cancelled_change_clears_the_markers_even_after_a_restart() {
         removeAllBut(others);
         assertThat(others).allMatch(this::isMarked);
 

@@ -111,7 +111,7 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements D
     @Override
     public boolean holds(int partition) {
         return !visible().partition(partition).isEmpty()
-                || (slowReads != null && slowReads.bulk().isInstalling(partition));
+                || (slowReads != null && slowReads.fileTransfers().isInstalling(partition));
     }
 
     @Override
@@ -120,8 +120,8 @@ public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements D
     }
 
     @Override
-    public FileTransferStore bulk() {
-        return slowReads == null ? FileTransferStore.NONE : slowReads.bulk();
+    public FileTransferStore fileTransfers() {
+        return slowReads == null ? FileTransferStore.NONE : slowReads.fileTransfers();
     }
 
     @Override

@@ -42,7 +42,7 @@ final class SlowReads {
         hungUntilNanos = node.cluster().timeline().nowNanos() + nanos;
     }
 
-    SimFileTransferStore bulk() {
+    SimFileTransferStore fileTransfers() {
         return bulk;
     }
 

@@ -47,7 +47,7 @@ final class BitFlips {
      */
     static void flipMemoryBits(SimNode node, Randomness dice) {
         List<Map.Entry<Key, VersionSet>> records = recordsWithValues(node);
-        records.removeIf(record -> record.getKey().bucket().equals(BackgroundDeletes.RECORDS.bucket())
+        records.removeIf(record -> record.getKey().bucket().equals(BackgroundDeletes.STATUSES.bucket())
                 || Bucket.hasDocuments(record.getKey())
                 || Bucket.isAboutIndexes(record.getKey())
                 || Bucket.isStrong(record.getKey()));

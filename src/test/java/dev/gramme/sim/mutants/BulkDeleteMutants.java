@@ -34,7 +34,7 @@ final class BulkDeleteMutants {
                 public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
                     String name = command.action().idempotencyKey().text();
                     Bytes changed = Bytes.utf8(name.substring(0, name.indexOf('/') + 1));
-                    boolean isRecord = command.key().equals(BackgroundDeletes.RECORDS);
+                    boolean isRecord = command.key().equals(BackgroundDeletes.STATUSES);
                     client.put(isRecord ? withIdempotencyKey(command, changed) : command, then);
                 }
             };
@@ -59,7 +59,7 @@ final class BulkDeleteMutants {
 
                 @Override
                 public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
-                    boolean isRecord = command.key().equals(BackgroundDeletes.RECORDS);
+                    boolean isRecord = command.key().equals(BackgroundDeletes.STATUSES);
                     boolean isLasting = !isRecord && !Actions.isDelete(command);
                     if (isLasting || (isRecord && isCancelling)) {
                         isCancelling = isLasting;

@@ -142,8 +142,8 @@ class DelegatingStore implements ReplicaStore {
     }
 
     @Override
-    public FileTransferStore bulk() {
-        return store.bulk();
+    public FileTransferStore fileTransfers() {
+        return store.fileTransfers();
     }
 
     @Override

@@ -35,7 +35,7 @@ final class SlowUpkeep extends TablesOfProcess {
 
     /** The buckets whose writes the history must know. The upkeep may take over a delete that a client began. */
     private static final List<String> RECORDED =
-            List.of(BackgroundDeletes.RECORDS.bucket(), Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS);
+            List.of(BackgroundDeletes.STATUSES.bucket(), Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS);
 
     private final Randomness random;
     private final LocalClient recorded;

@@ -89,7 +89,7 @@ final class BatchPlan {
     private static void checkPermissions(Client client, BatchOperation operation) {
         Key key = operation.request().key();
         boolean isGet = operation.kind() == BatchOperation.Kind.GET;
-        if (!isGet && key.bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
+        if (!isGet && key.bucket().equals(BackgroundDeletes.STATUSES.bucket())) {
             // This bucket holds the bulk deletes in progress, so a write to it could delete any bucket. For a single
             // request, a majority of the members first confirms the access key, and a batch has no such step.
             throw ProblemKind.RIGHT_MISSING.exception("records of background deletes can't be written in a batch");

@@ -73,7 +73,7 @@ public final class BucketJson {
         all.setAll(change);
         Bucket wanted = JsonBody.read(all, Bucket.class);
         ConflictPolicy policy = policy(wanted, change, current);
-        if (policy != ConflictPolicy.SIBLINGS && current.bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
+        if (policy != ConflictPolicy.SIBLINGS && current.bucket().equals(BackgroundDeletes.STATUSES.bucket())) {
             throw JsonBody.invalid(current.bucket() + " must keep siblings: each is a background delete");
         }
         if (current.hasRecords() && !wanted.records()) {

@@ -85,7 +85,7 @@ public final class BulkDeleteRequests {
         auditLog.logWhenAnswered(http);
         KeyPath path = KeyPathFilter.of(http);
         String bucket = path.bucket();
-        if (bucket.equals(BackgroundDeletes.RECORDS.bucket())) {
+        if (bucket.equals(BackgroundDeletes.STATUSES.bucket())) {
             throw invalid("the cluster keeps its background deletes in the bucket " + bucket);
         }
         for (CharSequence condition : CONDITIONS) {

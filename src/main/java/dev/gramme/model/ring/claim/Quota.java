@@ -6,7 +6,7 @@ import java.util.function.DoubleUnaryOperator;
 import java.util.stream.IntStream;
 
 /**
- * Computes how many places each node gets. A place is one copy of one partition.
+ * Computes how many places each node gets. A place is one replica of one partition.
  *
  * <p>The places follow the weights, within limits: a node has at most Q places, one for each partition, and a zone has
  * between Q times its least and Q times its most number of owners ({@link ClaimConstraints}). The others take in

@@ -2,7 +2,7 @@
  * The claim: the algorithm that decides which nodes own which partitions, by weight and zone.
  *
  * <p>{@link Claim} guarantees the following, the earlier rules before the later ones. A
- * <em>place</em> is one copy of one partition.
+ * <em>place</em> is one replica of one partition.
  *
  * <ol>
  *   <li><b>Distinct nodes and zones.</b> The owners of a partition are min(N, members) different nodes. They are spread

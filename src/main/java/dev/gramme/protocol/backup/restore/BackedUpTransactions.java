@@ -29,18 +29,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what a restore makes of the transactions in a backup. A backup may catch a transaction record at any stage; a
+ * Decides what a restore makes of the transactions in a backup. A backup may catch a transaction status at any stage; a
  * decided one holds all new values. Locks are not restored, so no transaction can simply continue.
  *
  * <ul>
- *   <li>An <b>ended</b> record is restored, so that a retry gets its outcome.
- *   <li>An <b>open</b> record is left out, and a retry runs the transaction.
- *   <li>A <b>decided</b> record may have reached only a minority of its replicas, and then lost against an abort. If
- *       one of its keys shows that the releases had begun, the other keys get their values from the record, which is
- *       restored as ended. Otherwise the backup has nothing of the transaction, and the record is left out.
+ *   <li>An <b>ended</b> status is restored, so that a retry gets its outcome.
+ *   <li>An <b>open</b> status is left out, and a retry runs the transaction.
+ *   <li>A <b>decided</b> status may have reached only a minority of its replicas, and then lost against an abort. If
+ *       one of its keys shows that the releases had begun, the other keys get their values from the status, which is
+ *       restored as ended. Otherwise the backup has nothing of the transaction, and the status is left out.
  * </ul>
  *
- * <p>Only decided records and their keys are kept in memory: those of the transactions that were in flight.
+ * <p>Only decided statuses and their keys are kept in memory: those of the transactions that were in flight.
  */
 public final class BackedUpTransactions {
     /** The version that a decided transaction gives to one of its keys. */
@@ -49,13 +49,13 @@ public final class BackedUpTransactions {
     private final SortedMap<Key, List<Write>> writes = new TreeMap<>();
     /** The backup's states of the keys in {@link #writes}. */
     private final SortedMap<Key, VersionSet> states = new TreeMap<>();
-    /** The decided records whose releases had begun. */
+    /** The decided statuses whose releases had begun. */
     private final Set<Key> committed = new HashSet<>();
 
     private boolean hasStatusKeys;
     private long lastCommitMillis;
 
-    /** Returns null unless this is a well-formed transaction record. */
+    /** Returns null unless this is a well-formed transaction status. */
     private static TransactionStatus.@Nullable Stored decode(Message.KeyState keyState) {
         Version value = keyState.key().bucket().equals(Catalogue.TRANSACTIONS)
                 ? keyState.state().latestValue()
@@ -67,7 +67,7 @@ public final class BackedUpTransactions {
         }
     }
 
-    /** Whether this is the record of an ended transaction that may still be retried. Nodes restore no others. */
+    /** Whether this is the status of an ended transaction that may still be retried. Nodes restore no others. */
     public static boolean answersRetries(Message.KeyState keyState, long wallMillis) {
         TransactionStatus.Stored stored = decode(keyState);
         return stored != null
@@ -120,7 +120,7 @@ public final class BackedUpTransactions {
         return lastCommitMillis;
     }
 
-    /** Whether the backup has decided records. Then {@link #compare} must see all its states, in a second pass. */
+    /** Whether the backup has decided statuses. Then {@link #compare} must see all its states, in a second pass. */
     public boolean hasUnfinished() {
         return !writes.isEmpty();
     }
@@ -151,14 +151,14 @@ public final class BackedUpTransactions {
         return !found.dot().equals(written.dot()) && RestoredVersions.writtenTime(found) < written.time();
     }
 
-    /** Returns the state to restore for a transaction record; empty if it is left out. */
+    /** Returns the state to restore for a transaction status; empty if it is left out. */
     Optional<Message.KeyState> ended(Message.KeyState keyState) {
         TransactionStatus.Stored stored = decode(keyState);
         if (stored == null) {
             return Optional.empty();
         }
         // No key shows that this transaction has committed. Unless it had ended, it may still have been aborted, so its
-        // record is left out, and a retry runs it again.
+        // status is left out, and a retry runs it again.
         if (!committed.contains(keyState.key())) {
             return stored.status().state() == TransactionStatus.State.ENDED ? Optional.of(keyState) : Optional.empty();
         }

@@ -37,12 +37,12 @@ public final class BackupContents {
 
     /**
      * Whether clients write this key. Gramme's internal keys are not restored, except for {@linkplain
-     * BackedUpTransactions transaction records}: index entries are derived from the values again, each cluster has its
+     * BackedUpTransactions transaction statuses}: index entries are derived from the values again, each cluster has its
      * own keys for agreeing on table definitions, and a bulk delete that was running must not resume and delete what is
      * restored.
      */
     public static boolean isOfClient(Key key) {
-        return !Entries.isHidden(key.bucket()) && !key.equals(BackgroundDeletes.RECORDS);
+        return !Entries.isHidden(key.bucket()) && !key.equals(BackgroundDeletes.STATUSES);
     }
 
     public void add(Message.KeyState keyState) {
@@ -50,7 +50,7 @@ public final class BackupContents {
         add(StateKind.of(keyState));
     }
 
-    /** Notes that the backup has states of this kind. Only transaction records must be added one by one. */
+    /** Notes that the backup has states of this kind. Only transaction statuses must be added one by one. */
     public void add(StateKind kind) {
         if (kind.holds() == StateKind.Holds.INTERNAL) {
             return;

@@ -260,7 +260,7 @@ public final class RestoreOperation {
     }
 
     /**
-     * Queues the transaction records, if a client's retry may still ask for them. Does nothing if a member is too old
+     * Queues the transaction statuses, if a client's retry may still ask for them. Does nothing if a member is too old
      * for transactions.
      */
     private void storeTransactions(Page page, List<Message.KeyState> keyStates, EventContext context) {
@@ -330,8 +330,8 @@ public final class RestoreOperation {
         PurgeFence fence = context.cluster()
                 .purgeFences()
                 .fenceOfRestored(context.cluster().partitionOf(key), page.options.fence());
-        // The backup's state may have a plain past, which an older proposer could not decode. The key keeps its own
-        // anyway, so leave it out.
+        // The backup's state may have a pre-consensus history, which an older proposer could not decode. The key keeps
+        // its own anyway, so leave it out.
         Action.Restore restore = new Action.Restore(
                 Register.withoutPreConsensusHistory(keyState.state()),
                 BackupContents.isOfClient(key) ? fence : PurgeFence.HIGHEST,

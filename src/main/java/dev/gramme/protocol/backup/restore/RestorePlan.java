@@ -47,7 +47,7 @@ public final class RestorePlan {
 
     /**
      * The keys that a committed transaction had yet to write when they were backed up, with their new values. These
-     * come from the transaction record.
+     * come from the transaction status.
      */
     private final SortedMap<Key, Message.KeyState> completions;
 
@@ -242,7 +242,7 @@ public final class RestorePlan {
 
     /**
      * Returns the states to send after the pages of a partition: the keys that get their values from a transaction
-     * record. Together they may be too large for a page.
+     * status. Together they may be too large for a page.
      *
      * @param partitions the number of partitions in the backup
      */

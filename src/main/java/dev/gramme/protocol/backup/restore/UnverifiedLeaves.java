@@ -35,7 +35,7 @@ public final class UnverifiedLeaves {
 
     /**
      * @param backedUp the leaves over the partition's states in the backup
-     * @param owners the leaves of the owners that have sent them from an intact copy
+     * @param owners the leaves of the owners that have sent them from an intact replica
      * @param replicas N. With fewer owners, nothing is verified
      */
     public static UnverifiedLeaves of(long[] backedUp, List<long[]> owners, int replicas, int partitions) {

@@ -1,7 +1,7 @@
 /**
  * Compares a backup with the cluster into which it is restored, before anything is sent. {@link BackupContents}
  * summarises what the backup's files hold, and {@link RestorePlan} decides where each state goes, or why it can't go
- * there. {@link BackedUpTransactions} does that for transaction records.
+ * there. {@link BackedUpTransactions} does that for transaction statuses.
  *
  * <p>The nodes do the rest, page by page: {@code RestoreOperation} stores the states and reads them back, and
  * {@code strong.RestoredVersions} decides between a strong key and its version in the backup. {@link KeptValue} reports

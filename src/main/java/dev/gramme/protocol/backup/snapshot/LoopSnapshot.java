@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * ones.
  *
  * <p>The cuts of all loops fit together if no transaction was writing its keys between the first and the last. A
- * transaction does that while its transaction record is decided. So the backup leads all loops through the
+ * transaction does that while its transaction status is decided. So the backup leads all loops through the
  * {@linkplain SnapshotStep steps} {@code WATCH}, {@code CUT} and {@code CONFIRM}, and a loop must hold no decided
- * record from the first of these to the last. The {@link Sweep} knows those that it holds.
+ * status from the first of these to the last. The {@link Sweep} knows those that it holds.
  *
- * <p>A loop gives up if it sees such a record, or if the ring changes or data is lost. The backup learns the reason
+ * <p>A loop gives up if it sees such a status, or if the ring changes or data is lost. The backup learns the reason
  * with its next step. A loop has at most one snapshot at a time. Not thread-safe.
  */
 public final class LoopSnapshot {
@@ -42,7 +42,7 @@ public final class LoopSnapshot {
     private enum State {
         /** There is no snapshot, or it has been given up. */
         NONE,
-        /** Before the cut. Gives up if a transaction's decided record is stored or replaced. */
+        /** Before the cut. Gives up if a transaction's decided status is stored or replaced. */
         WATCHING,
         /** Still watching, and saving states. */
         CUT,
@@ -196,7 +196,7 @@ public final class LoopSnapshot {
     /** Returns a page as it was at the cut; null if there is no snapshot. The page must have been read just now. */
     public @Nullable BackupPage atCut(BackupPage page) {
         BackupPage earlier = saved.atCut(page);
-        // Right after a start or a rebuild, the sweep does not know every transaction record, so a decided one may
+        // Right after a start or a rebuild, the sweep does not know every transaction status, so a decided one may
         // first show up in this page. Its transaction may have been writing at the cut, so give up.
         if (earlier.keyStates().stream().anyMatch(keyState -> Sweep.isDecision(keyState.key(), keyState.state()))) {
             giveUp(SnapshotReply.BUSY);

@@ -8,9 +8,9 @@
  * {@linkplain SnapshotStep steps}, each of which ends on all members before the next begins:
  *
  * <ol>
- *   <li><b>Watch.</b> A member must store no decided transaction record that has not ended.
+ *   <li><b>Watch.</b> A member must store no decided transaction status that has not ended.
  *   <li><b>Cut.</b>
- *   <li><b>Confirm.</b> The member must have stored no such record since the first step.
+ *   <li><b>Confirm.</b> The member must have stored no such status since the first step.
  * </ol>
  *
  * <p>The backup reads strong keys only from members that have confirmed, and from a majority of each partition's
@@ -20,7 +20,7 @@
  *
  * <p>For example, n1, n2 and n3 own all keys, and have begun to watch. n1 cuts. Then a transaction commits at n2 and
  * n3, and has written only one of its two keys when these cut. Their snapshots would hold half of it. But both have
- * stored its decided record, so they do not confirm. n1 alone is no majority, and the attempt fails.
+ * stored its decided status, so they do not confirm. n1 alone is no majority, and the attempt fails.
  *
  * <p>On a busy cluster these steps would never succeed, so the members first hold back new transactions for a moment.
  * Safety depends on neither that pause nor a clock. A restart, a ring change, lost data or a lack of memory make a

@@ -29,7 +29,7 @@ public final class BackupSources {
     private final SortedSet<NodeId> absent = new TreeSet<>();
     private final boolean isOfOneNode;
     /** Whether a member has a later ring that the named node does not know, and may have removed it by force. */
-    private final boolean isRingDisputed;
+    private final boolean hasLaterRing;
 
     /** @param answering all nodes that have answered, including the named one */
     public static BackupSources ofCluster(MemberReport named, Collection<MemberReport> answering) {
@@ -50,7 +50,7 @@ public final class BackupSources {
         // The named node may still be in a ring change that has ended at another member. Writes may then go to the new
         // owners alone, so the new ring is the one that counts.
         this.settled = named.target() instanceof Ring target && rings.contains(target) ? target : named.settled();
-        this.isRingDisputed = rings.stream().anyMatch(ring -> ring.version() > settled.version());
+        this.hasLaterRing = rings.stream().anyMatch(ring -> ring.version() > settled.version());
         answering.forEach(node -> admit(node, named));
         if (!isOfOneNode) {
             absent.addAll(settled.memberIds());
@@ -81,7 +81,7 @@ public final class BackupSources {
         return !proposed.isEmpty();
     }
 
-    /** Returns the nodes whose catalogues, hints and copies belong in the backup. */
+    /** Returns the nodes whose catalogues, hints and replicas belong in the backup. */
     public Set<NodeId> members() {
         return Collections.unmodifiableSet(accepted.keySet());
     }
@@ -100,7 +100,7 @@ public final class BackupSources {
         return isOfOneNode;
     }
 
-    /** Includes a former owner that has not seen the end of the change yet, because its hints point to its copy. */
+    /** Includes a former owner that has not seen the end of the change yet, because its hints point to its replica. */
     List<NodeId> owners(int partition) {
         return accepted.values().stream()
                 .filter(node ->
@@ -124,13 +124,13 @@ public final class BackupSources {
     }
 
     /**
-     * Whether these copies overlap every majority of the partition's owners. Half of them are enough, unless some
+     * Whether these replicas overlap every majority of the partition's owners. Half of them are enough, unless some
      * member has a later ring. The named node's half may then have been removed by force and have missed all writes
      * since, so it takes a majority.
      */
     boolean areEnough(int partition, Map<NodeId, ReplicaCondition> conditions) {
         return count(settled, partition, conditions, ReplicaCondition.INTACT)
-                        >= (isRingDisputed ? settled.majority() : half(settled))
+                        >= (hasLaterRing ? settled.majority() : half(settled))
                 && proposed.stream()
                         .allMatch(ring -> count(ring, partition, conditions, ReplicaCondition.RECEIVING) >= half(ring));
     }

@@ -34,7 +34,7 @@ public final class PartitionRead {
     private final Set<NodeId> asked = new TreeSet<>();
     /** The owners that hold the same, so that reading one of them is enough. */
     private final Map<Long, List<NodeId>> byRoot = new LinkedHashMap<>();
-    /** The copies that the backup gets, from their own owners or from others with the same root. */
+    /** The replicas that the backup gets, from their own owners or from others with the same root. */
     private final Map<NodeId, ReplicaCondition> conditions = new TreeMap<>();
 
     private final Set<NodeId> failed = new TreeSet<>();
@@ -70,7 +70,7 @@ public final class PartitionRead {
     }
 
     /**
-     * Returns null after the last owner. Those of a proposed ring are asked too, although a half-filled copy differs
+     * Returns null after the last owner. Those of a proposed ring are asked too, although a half-filled replica differs
      * everywhere: it may have writes from before the change that no other node has.
      */
     public @Nullable NodeId nextOwner() {
@@ -104,7 +104,7 @@ public final class PartitionRead {
                 .toList();
     }
 
-    /** Whether an owner's pages came from a worse copy than its root, as after a restart. Then it has failed. */
+    /** Whether an owner's pages came from a worse replica than its root, as after a restart. Then it has failed. */
     public boolean hasWorsened(NodeId owner, ReplicaCondition ofPages) {
         return ofPages.compareTo(Objects.requireNonNull(conditions.get(owner))) > 0;
     }
@@ -145,7 +145,7 @@ public final class PartitionRead {
         return !sources.isOfOneNode() && isComplete() && incomplete().isEmpty();
     }
 
-    /** Returns the owners whose copies the backup has. */
+    /** Returns the owners whose replicas the backup has. */
     public List<NodeId> conditions() {
         return List.copyOf(conditions.keySet());
     }
@@ -186,8 +186,8 @@ public final class PartitionRead {
     }
 
     /**
-     * Whether the read is complete without these members. If one of them reports an intact copy, it may be the one that
-     * is right, so it is left out only if a majority of intact owners remains.
+     * Whether the read is complete without these members. If one of them reports an intact replica, it may be the one
+     * that is right, so it is left out only if a majority of intact owners remains.
      */
     private boolean canDoWithout(Set<NodeId> members) {
         Map<NodeId, ReplicaCondition> others = new TreeMap<>(conditions);

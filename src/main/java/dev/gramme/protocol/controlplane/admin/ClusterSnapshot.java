@@ -12,7 +12,7 @@ import java.util.List;
  * The nodes and the ring as this node sees them at one moment, for the status that operators are shown.
  *
  * @param members in order of id, this node and nodes outside the ring included
- * @param problems of the cluster or this node as a whole, one line each, apart from the {@code disputes}
+ * @param problems of the cluster or this node as a whole, one line each, apart from the {@code rejectedPeers}
  * @param ring the state of the ring
  * @param clusterId empty until the members have agreed on one
  */

@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 
 /**
  * Checks that the ring can do without an evicted member for a while. The member keeps its data but can't be reached, so
- * the other owners must still form majorities, and hold a copy of each key in the member's site.
+ * the other owners must still form majorities, and hold a replica of each key in the member's site.
  */
 final class EvictionLimits {
     private EvictionLimits() {}

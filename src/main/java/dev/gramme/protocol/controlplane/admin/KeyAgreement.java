@@ -99,7 +99,7 @@ public final class KeyAgreement {
         this.pings = pings;
         this.mayLack = mayLack;
         this.startedNanos = nowNanos;
-        // The top bits keep these pings apart from those of failure detection, and the boot id from other runs.
+        // The top bits keep these pings apart from those of failure detection, and the boot id from other boots.
         this.firstSequence = 1L << 62 | bootId >>> 24 << 20;
     }
 

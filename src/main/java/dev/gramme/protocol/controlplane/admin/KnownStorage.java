@@ -20,8 +20,8 @@ public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<N
             new KnownStorage(Collections.emptySortedMap(), Collections.emptySortedMap());
 
     /**
-     * Returns what each member receives that gains partitions. A partition is as large as the largest copy that one of
-     * its owners reports. If none does, it is taken to be of average size.
+     * Returns what each member receives that gains partitions. A partition is as large as the largest replica that one
+     * of its owners reports. If none does, it is taken to be of average size.
      */
     public SortedMap<NodeId, Intake> intakes(Ring before, Ring after, SortedMap<NodeId, MemberDescriptor> descriptors) {
         long averageBytes = averageBytes(before, descriptors);

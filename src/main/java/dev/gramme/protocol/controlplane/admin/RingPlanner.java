@@ -114,7 +114,7 @@ final class RingPlanner {
 
     /**
      * Validates the changes and applies them to the members. An impossible join or eviction, or an impossible change of
-     * a node outside the ring, is left out with a warning. Any other objection refuses the whole plan.
+     * a node outside the ring, is left out with a warning. Any other rejection refuses the whole plan.
      */
     private Draft draft(List<StagedChange> staged) {
         List<String> warnings = new ArrayList<>();

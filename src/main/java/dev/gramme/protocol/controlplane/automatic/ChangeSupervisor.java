@@ -64,7 +64,7 @@ public final class ChangeSupervisor {
         this.survey = new StorageSurvey(self);
     }
 
-    /** Takes up an attempt, which may be one of an earlier run. */
+    /** Takes up an attempt, which may be one of an earlier boot. */
     public void supervise(LastAttempt next) {
         attempt = next;
         withdrawal = null;

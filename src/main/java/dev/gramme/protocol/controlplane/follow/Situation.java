@@ -64,7 +64,7 @@ record Situation(
 
     /**
      * The N that the next ring should have. It rises towards the wanted one as far as the size allows. It falls only if
-     * a lower one is wanted, so that a mistaken size deletes no copies.
+     * a lower one is wanted, so that a mistaken size deletes no replicas.
      */
     int dueReplicas() {
         int present = topology().latest().replicas();

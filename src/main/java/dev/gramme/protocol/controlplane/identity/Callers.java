@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The processes that have shown their provenance lately, whether they were admitted or not. */
+/** The processes that have shown their identity report lately, whether they were admitted or not. */
 final class Callers {
 
     /** Shorter disagreements are normal while an outdated node collects its witnesses. */
@@ -21,7 +21,7 @@ final class Callers {
 
     /**
      * @param rejection of either side; empty if there is none
-     * @param sinceNanos when the objections began
+     * @param sinceNanos when the rejections began
      */
     record Caller(
             MemberDescriptor descriptor,
@@ -42,7 +42,7 @@ final class Callers {
             MemberDescriptor descriptor, IdentityReport identityReport, Optional<Rejection> rejection, long nowNanos) {
         Caller before = byBoot.get(descriptor.bootId());
         if (before == null) {
-            // A new process calls from this address, so an earlier one there has ended, and so has any dispute with it.
+            // A new process calls from this address, so an earlier one there has ended, and so has any rejection of it.
             byBoot.values().removeIf(earlier -> earlier.descriptor().bridge().equals(descriptor.bridge()));
         }
         if (before != null || byBoot.size() < MAX_CALLERS) {

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The handshake by which two nodes accept each other's {@link IdentityReport} before either merges an exchange.
  *
  * <p>A node's first message has none, because the receiver may run an older version. The receiver answers with its
- * own, the node judges it and sends its own with the verdict, and then both can decide. Every later exchange is judged
+ * own, the node judges it and sends its own with the decision, and then both can decide. Every later exchange is judged
  * again. A node without a ring needs no handshake, and an older version is judged by its ring alone.
  */
 public final class MemberAdmission {
@@ -40,7 +40,7 @@ public final class MemberAdmission {
     /** The reaction to an exchange. */
     public enum Step {
         MERGE,
-        /** Merge nothing, and send this node's provenance. */
+        /** Merge nothing, and send this node's identity report. */
         ANSWER,
         /** The same, but ask for no reply: both sides have judged, and one objects. */
         ANSWER_LAST,
@@ -102,7 +102,7 @@ public final class MemberAdmission {
         Optional<Rejection> rejection = ours.isEmpty() && hasJudged ? Rejection.fromText(theirs.rejection()) : ours;
         if (!isDecided && rejection.isEmpty() && callers.of(sender.bootId()) instanceof Caller before) {
             // The sender has not judged this process: its message was meant for the previous one. It does not show that
-            // the sender has dropped its objection, so keep the one that is known.
+            // the sender has dropped its rejection, so keep the one that is known.
             rejection = before.rejection();
         }
         callers.heard(sender, theirs, rejection, nowNanos);

@@ -9,8 +9,8 @@ import java.util.SortedMap;
  * The nodes that this one refuses, or is refused by, because their data directories do not belong together.
  *
  * @param reasons by node, for operators
- * @param isShutOut whether this node seems to be the one that does not belong: it is in dispute with a member of its
- *     ring, and no majority has admitted it
+ * @param isShutOut whether this node seems to be the one that does not belong: it refuses a member of its ring or
+ *     is refused by one, and no majority has admitted it
  */
 public record RejectedPeers(SortedMap<NodeId, String> reasons, boolean isShutOut) {
 

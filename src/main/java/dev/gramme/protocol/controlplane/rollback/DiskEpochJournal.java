@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps this node's {@link SavedDiskEpochs} up to date, and decides when they are written. One write runs at a time. */
+/**
+ * Keeps this node's {@link SavedDiskEpochs} up to date, and decides when they are written. One write runs at a time.
+ */
 final class DiskEpochJournal {
     /** The time between two writes, unless a node has started or a rollback was found. */
     private static final long INTERVAL_NANOS = 1_000_000_000L;
@@ -47,8 +49,8 @@ final class DiskEpochJournal {
     }
 
     /**
-     * Makes this run's first mark. It is called only once a witness has answered: a node in a crash loop would
-     * otherwise add a mark at each start, and push the one that its witnesses know out of the limited history.
+     * Makes this boot's first disk epoch. It is called only once a witness has answered: a node in a crash loop would
+     * otherwise add an epoch at each start, and push the one that its witnesses know out of the limited history.
      */
     void beginBoot() {
         if (!hasBegun()) {
@@ -87,7 +89,7 @@ final class DiskEpochJournal {
         }
     }
 
-    /** A member has announced this format. If it has gone back to an older version, a mark may never follow. */
+    /** A member has announced this format. If it has gone back to an older version, an epoch may never follow. */
     void limitFormat(NodeId member, int format) {
         if (latest.ofMembers().containsKey(member) && format < latest.formatOf(member)) {
             change(latest.with(member, latest.of(member), format), /* isUrgent= */ true);

@@ -14,7 +14,7 @@ final class DiskEpochWitness {
     /** Its last message to this process. */
     private Message.@Nullable DiskEpochs heard;
 
-    /** Whether its first message had a mark of this node. A member forgets a node that drops out of the ring. */
+    /** Whether its first message had a disk epoch of this node. A member forgets a node that drops out of the ring. */
     private boolean knewEarlierBoot;
 
     private @Nullable DiskEpoch sent;
@@ -40,13 +40,13 @@ final class DiskEpochWitness {
         return heard != null && heard.isSaved() && heard.remembered().bootId() == bootId;
     }
 
-    /** Whether the process that has answered is the one that made the mark, and has not forgotten this node. */
+    /** Whether the process that has answered is the one that made the epoch, and has not forgotten this node. */
     boolean hasWatchedSince(DiskEpoch epoch) {
         return heard != null && knewEarlierBoot && heard.bootId() == epoch.bootId();
     }
 
     /**
-     * Returns the mark to tell the witness, which then forgets the one that it remembers. That one may be the only
+     * Returns the epoch to tell the witness, which then forgets the one that it remembers. That one may be the only
      * evidence of a rollback, so the result is {@link DiskEpoch#NONE} until this node's disk accounts for it.
      */
     DiskEpoch epochToTell(SavedDiskEpochs durable, long bootId) {

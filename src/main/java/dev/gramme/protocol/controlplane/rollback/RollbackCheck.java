@@ -73,7 +73,7 @@ public final class RollbackCheck {
         return (hasHeardEnough || (hasWaitedAlone && sites.near(awaited()).isEmpty())) && !journal.isRollbackPending();
     }
 
-    /** Whether this node's disk has a mark of the member, which therefore has run a version that makes them. */
+    /** Whether this node's disk has a disk epoch of the member, which therefore has run a version that makes them. */
     public boolean remembers(NodeId member) {
         return !journal.durable().of(member).equals(DiskEpoch.NONE);
     }
@@ -117,8 +117,8 @@ public final class RollbackCheck {
             journal.beginBoot();
             return false;
         }
-        // The witness remembers a mark that this disk lacks. If the disk was empty at the start and an earlier process
-        // made the mark, the old disk was lost. Otherwise this one has gone back in time.
+        // The witness remembers an epoch that this disk lacks. If the disk was empty at the start and an earlier
+        // process made the epoch, the old disk was lost. Otherwise this one has gone back in time.
         if (isDiskNew && remembered.bootId() != bootId) {
             journal.wiped(remembered);
             return false;
@@ -127,7 +127,7 @@ public final class RollbackCheck {
         return true;
     }
 
-    /** Tells the members whose new runs are on the disk now, because they wait for that to resume their actors. */
+    /** Tells the members whose new boots are on the disk now, because they wait for that to resume their actors. */
     public void writeEnded(ControlEvent.EpochsSaved outcome, List<ControlEffect> effects) {
         SavedDiskEpochs before = journal.durable();
         journal.writeEnded(outcome);

@@ -14,18 +14,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The marks that a node keeps on its disk.
+ * The disk epochs that a node keeps on its disk.
  *
- * @param own the last mark of each of its runs in the current generation, the oldest first
- * @param ofMembers the latest mark of each other member
- * @param formats the newest message format of each member when it made that mark, or an older one that it has
+ * @param own the last epoch of each of its boots in the current generation, the oldest first
+ * @param ofMembers the latest epoch of each other member
+ * @param formats the newest message format of each member when it made that epoch, or an older one that it has
  *     announced since; none in the file of version 0.6
  */
 public record SavedDiskEpochs(
         List<DiskEpoch> own, SortedMap<NodeId, DiskEpoch> ofMembers, SortedMap<NodeId, Integer> formats) {
     public static final SavedDiskEpochs NONE = new SavedDiskEpochs(List.of(), new TreeMap<>(), new TreeMap<>());
 
-    /** The runs that keep their marks. A witness that remembers an even earlier one causes a needless rebuild. */
+    /** The boots that keep their epochs. A witness that remembers an even earlier one causes a needless rebuild. */
     static final int MAX_BOOTS = 256;
 
     private static final int FIRST_FORMAT = 1;
@@ -37,7 +37,7 @@ public record SavedDiskEpochs(
         formats = Collections.unmodifiableSortedMap(new TreeMap<>(formats));
     }
 
-    /** Whether this disk has everything up to {@code mark}, or has been marked for a rebuild since. */
+    /** Whether this disk has everything up to {@code epoch}, or has been marked for a rebuild since. */
     public boolean accountsFor(DiskEpoch epoch) {
         for (int i = own.size() - 1; i >= 0; i--) {
             if (own.get(i).covers(epoch)) {
@@ -51,7 +51,7 @@ public record SavedDiskEpochs(
         return own.isEmpty() ? 1 : own.getLast().generation();
     }
 
-    /** The latest mark if that run made it; otherwise {@link DiskEpoch#NONE}. */
+    /** The latest epoch if that boot made it; otherwise {@link DiskEpoch#NONE}. */
     DiskEpoch latestOf(long bootId) {
         return !own.isEmpty() && own.getLast().bootId() == bootId ? own.getLast() : DiskEpoch.NONE;
     }
@@ -60,7 +60,7 @@ public record SavedDiskEpochs(
         return ofMembers.getOrDefault(member, DiskEpoch.NONE);
     }
 
-    /** Returns a message format that the member understood when it was last heard of, if there is a mark of it. */
+    /** Returns a message format that the member understood when it was last heard of, if there is an epoch of it. */
     int formatOf(NodeId member) {
         return formats.getOrDefault(member, Formats.DISK_EPOCHS);
     }

@@ -11,7 +11,7 @@ public record EvictionStatus(NodeId member, Stage stage, String waitingFor) {
     public enum Stage {
         /** The member has been down for the whole period, but is still in the ring. */
         DUE,
-        /** The other members are restoring its copies. */
+        /** The other members are restoring its replicas. */
         COPYING,
         AWAY,
         /** It is running, and hands off its data. */

@@ -66,7 +66,7 @@ final class ReadAttempts {
     }
 
     /**
-     * Whether nothing was found, but a disk may be to blame: an owner's copy is damaged or unreadable, and no intact
+     * Whether nothing was found, but a disk may be to blame: an owner's replica is damaged or unreadable, and no intact
      * one has confirmed that the key is absent. The empty answers of fallbacks confirm nothing.
      */
     boolean isAbsenceInDoubt(Ring ring) {

@@ -49,7 +49,7 @@ public final class ReservedRead implements GetRequest.Requester {
 
     /**
      * Reserves what this node stores of a strong key, which it holds in memory while it compares it with the other
-     * owners' copies.
+     * owners' replicas.
      */
     boolean reserveOwn(Key key, EventContext event, CoordinatorContext context) {
         return reserve(StoredSize.of(key, memory, event, context));

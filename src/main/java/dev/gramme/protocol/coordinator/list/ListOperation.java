@@ -125,7 +125,7 @@ final class ListOperation extends Operation {
         context.operations().stepped(this);
     }
 
-    /** Whether R owners with a complete copy of the partition have sent their pages. */
+    /** Whether R owners with a complete replica of the partition have sent their pages. */
     private boolean hasEnoughPages() {
         return complete.size() >= needed;
     }
@@ -270,7 +270,7 @@ final class ListOperation extends Operation {
                 && !mayLackLostKeys();
     }
 
-    /** Whether an owner has certainly lost data, and no intact copy has answered that would have the lost keys. */
+    /** Whether an owner has certainly lost data, and no intact replica has answered that would have the lost keys. */
     private boolean mayLackLostKeys() {
         return isAnyDamaged && complete.isEmpty();
     }

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
  * Coordinates a {@link ListCommand.Survey}. It chooses R owners of each partition, and sends each node one request for
  * all of its partitions. If a node is slow or leaves a partition out, the next owners are asked in the same way.
  *
- * <p>A survey never settles for fewer than R intact copies, and asks no older member. The rest
+ * <p>A survey never settles for fewer than R intact replicas, and asks no older member. The rest
  * is for {@link ListOperation}, which has the rules for those cases.
  */
 public final class SurveyOperation extends Operation {

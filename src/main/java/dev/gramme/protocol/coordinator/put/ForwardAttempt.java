@@ -6,7 +6,7 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.hedge.RequestKind;
 
-/** One copy of a {@link ForwardedCommand} that a candidate has not answered yet, with its timeouts. */
+/** One attempt of a {@link ForwardedCommand} that a candidate has not answered yet, with its timeouts. */
 final class ForwardAttempt {
     final NodeId node;
     final long id;
@@ -18,7 +18,7 @@ final class ForwardAttempt {
     private final CoordinatorContext context;
     private final long crossSiteMillis;
 
-    /** 0 unless the copy is an {@linkplain Offers offer}. */
+    /** 0 unless the attempt is an {@linkplain Offers offer}. */
     private long offerMillis;
 
     /** Whether the candidate has reported that it is working on the put. */
@@ -44,7 +44,7 @@ final class ForwardAttempt {
         this.crossSiteMillis = sites.extraMillis(node) + (long) rules.roundTrips() * sites.roundTripMillis();
     }
 
-    /** Makes this copy an offer, and returns the time of day at which that ends. */
+    /** Makes this attempt an offer, and returns the time of day at which that ends. */
     long offer(EventContext event) {
         long hedgeDelayNanos = context.hedging().hedgeDelayNanos(kind, timeoutMillis(event));
         offerMillis = Math.max(1, hedgeDelayNanos / EventContext.NANOS_PER_MILLI) + crossSiteMillis;
@@ -55,7 +55,7 @@ final class ForwardAttempt {
         return offerMillis != 0;
     }
 
-    /** Returns until when the candidate may take this copy for a current one. */
+    /** Returns until when the candidate may take this attempt for a current one. */
     long openUntilNanos() {
         long millis = isOffer() ? offerMillis : context.limits().replicaTimeoutMillis();
         return sentNanos + millis * EventContext.NANOS_PER_MILLI;

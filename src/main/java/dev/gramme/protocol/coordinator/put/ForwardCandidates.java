@@ -61,7 +61,7 @@ final class ForwardCandidates {
         return isHedgeable;
     }
 
-    /** Returns the copies that are not answered yet, the oldest first. */
+    /** Returns the attempts that are not answered yet, the oldest first. */
     List<ForwardAttempt> silent() {
         return silent;
     }
@@ -143,8 +143,9 @@ final class ForwardCandidates {
     }
 
     /**
-     * Sends a reminder if the put was written by one coordinator while a later copy is still unanswered. That copy's
-     * version may turn up much later, so the winner must make the key remember the write. No reply is awaited.
+     * Sends a reminder if the put was written by one coordinator while a later attempt is still unanswered. That
+     * attempt's version may turn up much later, so the winner must make the key remember the write. No reply is
+     * awaited.
      */
     void remind(ForwardAttempt winner, EventContext event) {
         if (!silent.isEmpty() && silent.getFirst().sentNanos > winner.sentNanos && isRemembered(event)) {
@@ -187,7 +188,8 @@ final class ForwardCandidates {
         KeyCommand rest = duplicate.withOptions(duplicate.options().withTimeoutMillis((int) leftMillis));
 
         // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
-        // tombstones since the put began (a higher fence). In both cases a late copy could bring back a deleted value.
+        // tombstones since the put began (a higher fence). In both cases a late duplicate could bring back a deleted
+        // value.
         Message message = new Message.CoordinatePut(id, rest, put.fence, view.bootId(candidate), offerEndMillis);
         event.out().send(candidate, message, Math.min(request.deadlineNanos(), freshUntilNanos(candidate, event)));
         return attempt;

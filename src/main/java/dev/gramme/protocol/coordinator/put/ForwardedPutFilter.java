@@ -16,12 +16,12 @@ import java.util.Set;
 /**
  * Drops forwarded puts that this node must not coordinate: duplicates, and messages that were delayed for too long.
  *
- * <p>The network may duplicate a message and deliver the copy late. By then the put's version may have been replaced,
- * deleted and purged, here or by another coordinator, and the copy would bring it back. Or this node refused the put,
- * and the client was told that it failed.
+ * <p>The network may deliver a duplicate of a message late. By then the put's version may have been replaced,
+ * deleted and purged, here or by another coordinator, and the duplicate would bring it back. Or this node refused the
+ * put, and the client was told that it failed.
  *
- * <p>The filter remembers the last {@value #REMEMBERED} forwarded puts in memory. A put also names the run of this node
- * that it is meant for, so a later run, which remembers nothing, does not carry it out either.
+ * <p>The filter remembers the last {@value #REMEMBERED} forwarded puts in memory. A put also names the boot of this
+ * node that it is meant for, so a later boot, which remembers nothing, does not carry it out either.
  */
 public final class ForwardedPutFilter {
     static final int REMEMBERED = 8_192;
@@ -38,7 +38,7 @@ public final class ForwardedPutFilter {
 
     /**
      * Whether this node received the message before. Ask this once for each message, before anything answers it: even a
-     * put that was refused must not be carried out when its copy arrives.
+     * put that was refused must not be carried out when its duplicate arrives.
      */
     public boolean isDuplicate(NodeId from, Message.CoordinatePut message) {
         Request request = new Request(from, message.id());
@@ -53,15 +53,15 @@ public final class ForwardedPutFilter {
     }
 
     /**
-     * Refuses a put that is meant for an earlier run of this node, or is older than a purge. Returns whether it did.
+     * Refuses a put that is meant for an earlier boot of this node, or is older than a purge. Returns whether it did.
      */
     public boolean turnsAway(NodeId from, Message.CoordinatePut message, EventContext event) {
         return refusesPreviousBoot(from, message, event) || refusesOutdated(from, message, event);
     }
 
     /**
-     * A run lasts from the start of a process to its end; id 0 means that the sender names none. The earlier run may
-     * have written the put or refused it. This run can't know, so it answers that the outcome is indeterminate.
+     * The boot id 0 means that the sender names none. The earlier boot may
+     * have written the put or refused it. This boot can't know, so it answers that the outcome is indeterminate.
      */
     private boolean refusesPreviousBoot(NodeId from, Message.CoordinatePut message, EventContext event) {
         if (message.bootId() == 0 || message.bootId() == event.cluster().view().bootId(self)) {

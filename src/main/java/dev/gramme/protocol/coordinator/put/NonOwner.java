@@ -11,7 +11,7 @@ import java.util.List;
  * node that the coordinator takes for an owner can say this for three reasons:
  *
  * <ul>
- *   <li>It is ahead: an old owner that has completed the change. It needs no copy ({@link State#FORMER_OWNER}).
+ *   <li>It is ahead: an old owner that has completed the change. It needs no replica ({@link State#FORMER_OWNER}).
  *   <li>It is behind: a new owner that has not heard of the change. The put asks again ({@link State#NOT_YET}).
  *   <li>Anything else, such as a lost disk, is a refusal ({@link State#REFUSED}).
  * </ul>

@@ -12,13 +12,13 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.replica.ReadResult;
 
 /**
- * Keeps the losing copy of a hedged put from acting late. Its idempotency key is not enough for that: the slow node may
- * not have heard of the winning copy, or a busy key may have forgotten it, and the late copy would undo later writes.
+ * Keeps the losing attempt of a hedged put from acting late. Its idempotency key is not enough for that: the slow node
+ * may not have heard of the winner, or a busy key may have forgotten it, and the loser would undo later writes.
  *
  * <p>So a put that may be hedged is forwarded as an <em>offer</em>, which ends at the time of the hedge. The receiver
- * declines an offer that has ended, and the sender does not answer its client while another offer is open. A copy is
- * thus taken only before the client can have written anything newer. If its version is then held up, the key recognises
- * it among its {@link dev.gramme.model.version.ResentWrites}.
+ * declines an offer that has ended, and the sender does not answer its client while another offer is open. An attempt
+ * is thus taken only before the client can have written anything newer. If its version is then held up, the key
+ * recognises it among its {@link dev.gramme.model.version.ResentWrites}.
  *
  * <p>If the receiver's clock is ahead, it declines needlessly, and gets the put again without an offer. If it is
  * behind, offers last that much longer, but the time of a newer version ends them too.
@@ -42,7 +42,8 @@ public final class Offers {
         if (request.returnsResult()) {
             return false;
         }
-        // Some member may run an older version, so the key can't recognise a late copy, which would become a sibling.
+        // Some member may run an older version, so the key can't recognise a late duplicate, which would become a
+        // sibling.
         if (cluster.policy(request.key()) == ConflictPolicy.SIBLINGS && !cluster.remembersResentWrites(request.key())) {
             return false;
         }

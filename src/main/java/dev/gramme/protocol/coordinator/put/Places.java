@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts a sloppy write quorum. Each of a key's N owners has one <i>place</i>, which its own copy or a fallback's hint
- * can fill, and a put needs W filled places. A place is <i>held</i> by a {@link WriteAttempt}, a request to one node to
- * store a copy, that has succeeded or is expected to, <i>filled</i> once that attempt has succeeded, and otherwise
- * <i>open</i>.
+ * Counts a sloppy write quorum. Each of a key's N owners has one <i>place</i>, which its own replica or a fallback's
+ * hint can fill, and a put needs W filled places. A place is <i>held</i> by a {@link WriteAttempt}, a request to one
+ * node to store a replica, that has succeeded or is expected to, <i>filled</i> once that attempt has succeeded, and
+ * otherwise <i>open</i>.
  *
  * <p>An owner can hold only its own place, and has the first claim to it. Any other node can hold one place, with a
  * hint for its owner. So W filled places are W nodes now, and W owners when the hints are delivered.

@@ -65,7 +65,7 @@ final class PutDecision {
             // A hint at this node is reported even while it is still on its way to the disk.
             boolean isKept = attempt.node.equals(self) ? attempt.isReliedOn() : attempt.hasSucceeded();
             hints += attempt.isHint && isKept ? 1 : 0;
-            // An old owner that has completed the ring change fills its place without storing a copy.
+            // An old owner that has completed the ring change fills its place without storing a replica.
             formerOwners += attempt.state == State.FORMER_OWNER ? 1 : 0;
         }
         int replicas = plan.replicas();
@@ -89,7 +89,7 @@ final class PutDecision {
                 .distinct()
                 .toList();
         Places lagging = plan.leastFilled();
-        // If enough places are filled, the second copy is missing.
+        // If enough places are filled, the second replica is missing.
         int needed = plan.isWritten() ? 2 : lagging.needed;
         String detail = "stored by " + lagging.filled() + " of " + needed
                 + (plan.quorums().size() > 1 ? " of the old or of the new owners" : " nodes")

@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * keeps a hint for it.
  *
  * <p>An attempt is {@code PLANNED} until it is sent, and then {@code WAITING}. It ends as {@code STORED}, as
- * {@code REFUSED}, or as {@code FORMER_OWNER} if a ring change has made its copy unnecessary. In two further states the
- * plan no longer relies on it and looks for a fallback, although it may still succeed:
+ * {@code REFUSED}, or as {@code FORMER_OWNER} if a ring change has made its replica unnecessary. In two further states
+ * the plan no longer relies on it and looks for a fallback, although it may still succeed:
  *
  * <ul>
  *   <li>{@code LATE}: the request is in flight without a timer, because it has timed out, its node is suspected or
@@ -107,7 +107,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
         NodeId self = context.self();
         ClusterView view = event.cluster().view();
         BucketProperties bucket = event.cluster().bucket(request.key().bucket());
-        // Some puts that need only one owner must still reach a second disk. This says where that copy may go.
+        // Some puts that need only one owner must still reach a second disk. This says where that replica may go.
         SecondReplica secondReplica = SecondReplica.of(request.quorum(), bucket);
         WritePlan plan = new WritePlan(
                 request.partition(),
@@ -203,7 +203,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
             }
             ownStatus = status;
         }
-        // A hint here may be just a reference to this node's own copy, so it counts only if that copy is stored.
+        // A hint here may be just a reference to this node's own replica, so it counts only if that replica is stored.
         boolean isDurable = status == ReplicaStatus.OK && ownStatus == ReplicaStatus.OK;
         for (WriteAttempt attempt : attempts) {
             if (writeId.equals(attempt.writeId)) {

@@ -6,13 +6,13 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 
 /**
- * Says where a put that needs only one owner stores a second copy, so that it survives the loss of that owner's disk.
- * An example is a local quorum, which is a majority of the key's owners in the coordinator's site (data centre), if
- * that site has just one of them. Such a put is acknowledged with a single copy only while no other node is up in the
- * allowed area. Before that, a suspect gets the chance to answer.
+ * Says where a put that needs only one owner stores a second replica, so that it survives the loss of that owner's
+ * disk. An example is a local quorum, which is a majority of the key's owners in the coordinator's site (data centre),
+ * if that site has just one of them. Such a put is acknowledged with a single replica only while no other node is up in
+ * the allowed area. Before that, a suspect gets the chance to answer.
  */
 enum SecondReplica {
-    /** No second copy is required, because the client or the bucket has chosen W. */
+    /** No second replica is required, because the client or the bucket has chosen W. */
     NOWHERE,
     /** In the coordinator's site, because a local quorum must not depend on other sites. */
     IN_SITE,

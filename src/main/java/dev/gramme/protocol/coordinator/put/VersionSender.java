@@ -136,7 +136,7 @@ final class VersionSender {
     /** Sends the state, and moves the attempt to {@code next}. Equal messages are reused, to be encoded only once. */
     void send(WriteAttempt attempt, State next, EventContext event) {
         // This node may be leaving the cluster. Members that have ended the ring change accept only hints from it, so
-        // it marks even an owner's own copy as a hint for that owner.
+        // it marks even an owner's own replica as a hint for that owner.
         boolean isLeaving =
                 !event.cluster().view().topology().latest().members().containsKey(self);
         NodeId hintFor = attempt.isHint || isLeaving ? attempt.owner : null;

@@ -8,8 +8,9 @@ import dev.gramme.protocol.core.WriteId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One copy that a put tries to store: {@link #node} is asked to store the version on behalf of {@link #owner}. If the
- * two are the same, this is the owner's own copy. Otherwise the node is a fallback, and keeps a hint for the owner.
+ * One replica that a put tries to store: {@link #node} is asked to store the version on behalf of {@link #owner}. If
+ * the two are the same, this is the owner's own replica. Otherwise the node is a fallback, and keeps a hint for the
+ * owner.
  *
  * <p>{@link WritePlan} creates the attempts, and counts them by {@link Places}. Most go from {@code PLANNED} through
  * {@code WAITING} to {@code STORED}.
@@ -27,8 +28,8 @@ final class WriteAttempt {
         /** The node has acknowledged the version. */
         STORED,
         /**
-         * The node is an old owner that has ended the change of the ring. Its place counts as filled without a copy. A
-         * node that still reads from the old owners no longer counts its answers, and so must get R from the others,
+         * The node is an old owner that has ended the change of the ring. Its place counts as filled without a replica.
+         * A node that still reads from the old owners no longer counts its answers, and so must get R from the others,
          * which overlap with the write.
          */
         FORMER_OWNER,

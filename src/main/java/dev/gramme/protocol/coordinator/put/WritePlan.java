@@ -135,9 +135,9 @@ public final class WritePlan {
         if (lacksSecondReplica()) {
             chooseSecondReplica(view::isWritable, view);
             if (attempts.stream().noneMatch(attempt -> mayHaveSecondReplica(attempt.node))) {
-                // No node that is up can take the second copy. A suspect may well be healthy, as after a network
-                // partition has healed, so ask one rather than settle for a single copy. Ask only one, because each may
-                // cost a timeout.
+                // No node that is up can take the second replica. A suspect may well be healthy, as after a network
+                // partition has healed, so ask one rather than settle for a single replica. Ask only one, because each
+                // may cost a timeout.
                 chooseSecondReplica(view::mayStore, view);
             }
         }
@@ -164,7 +164,7 @@ public final class WritePlan {
         if (quorum.isStrict() || !isAnyOpen()) {
             return;
         }
-        // The coordinator has a copy anyway. Nodes without a place go first, because they make further copies.
+        // The coordinator has a replica anyway. Nodes without a place go first, because they make further replicas.
         List<NodeId> nodes = new ArrayList<>(sites.nearFirst(view.walk(partition)));
         nodes.remove(self);
         nodes.sort(Comparator.comparing(slowNodes::contains));
@@ -193,7 +193,7 @@ public final class WritePlan {
         return slowNodes.size() < left.size();
     }
 
-    /** Asks the nearest node that can take the second copy, unless one that is as near is expected to have it. */
+    /** Asks the nearest node that can take the second replica, unless one that is as near is expected to have it. */
     private void chooseSecondReplica(Predicate<NodeId> mayBeAsked, ClusterView view) {
         for (NodeId node : sites.nearFirst(view.walk(partition))) {
             if (!secondReplica.mayBeAt(node, sites)
@@ -252,7 +252,9 @@ public final class WritePlan {
         return !node.equals(self) && secondReplica.mayBeAt(node, sites);
     }
 
-    /** Whether an attempt at {@code node} gets its full time. A suspicion alone must not cost a put its second copy. */
+    /**
+     * Whether an attempt at {@code node} gets its full time. A suspicion alone must not cost a put its second replica.
+     */
     boolean isWorthWaitingFor(NodeId node, ClusterView view) {
         return lacksSecondReplica() ? view.mayAnswer(node) : view.isReadable(node);
     }
@@ -354,7 +356,7 @@ public final class WritePlan {
 
     /**
      * Whether an answer of {@code node} can decide the put. For a local put, a node in another site counts only if it
-     * has a place, or if the second copy is all that is missing.
+     * has a place, or if the second replica is all that is missing.
      */
     boolean mayCount(NodeId node) {
         return quorum != Quorum.LOCAL || sites.isNear(node) || hasPlace(node) || (isWritten() && lacksSecondReplica());
@@ -397,7 +399,7 @@ public final class WritePlan {
         return Collections.min(placeSets, Comparator.comparingInt(places -> places.filled() - places.needed));
     }
 
-    /** How many nodes have a copy that fills a place. */
+    /** How many nodes have a replica that fills a place. */
     int replicas() {
         int replicas = 0;
         for (WriteAttempt attempt : attempts) {

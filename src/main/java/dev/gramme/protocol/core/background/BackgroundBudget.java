@@ -44,7 +44,7 @@ public interface BackgroundBudget {
         used(payloadBytes + surchargeBytes, nowNanos);
     }
 
-    /** Returns a budget for the same kind of work while it restores lost copies, with a higher minimum rate. */
+    /** Returns a budget for the same kind of work while it restores lost replicas, with a higher minimum rate. */
     default BackgroundBudget forRecovery() {
         return this;
     }

@@ -21,9 +21,9 @@ public enum BackgroundWork {
     SCRUB,
     /** Writes states from memory into the partitions' files, and compacts the hint file. */
     CHECKPOINTS,
-    /** Merges sorted runs within a partition's file. */
+    /** Merges SSTables within a partition's file. */
     MERGES,
-    /** Rewrites a partition's file as a new one, to merge all its runs or to free space. */
+    /** Rewrites a partition's file as a new one, to merge all its SSTables or to free space. */
     COPIES,
     /** Reads pages for a backup. */
     BACKUP,

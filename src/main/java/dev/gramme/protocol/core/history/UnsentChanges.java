@@ -198,7 +198,7 @@ public final class UnsentChanges {
         added.writeWithoutAfter(changes);
     }
 
-    /** Removes this change and all before it. Does nothing if it is gone already, so a late copy does no harm. */
+    /** Removes this change and all before it. Does nothing if it is gone already, so a late duplicate does no harm. */
     public void trim(Dot last) {
         for (ByteReader in = reader(); in.remaining() > 0; ) {
             if (ValueChange.readWithoutAfter(in).id().equals(last)) {

@@ -13,9 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Lets a data loop read this node's own copies of keys without blocking: other threads wait for the disk while the loop
- * handles other events. A callback runs on the loop: at once if nothing has to be waited for, and otherwise in an event
- * of its own.
+ * Lets a data loop read this node's own replicas of keys without blocking: other threads wait for the disk while the
+ * loop handles other events. A callback runs on the loop: at once if nothing has to be waited for, and otherwise in an
+ * event of its own.
  */
 public interface DiskReads {
     /**

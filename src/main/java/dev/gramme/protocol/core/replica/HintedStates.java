@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the hints of this node. A hint is normally the whole state of a key. If this node owns the key too, the hint is
- * an empty state that points to its own copy.
+ * an empty state that points to its own replica.
  */
 public interface HintedStates {
     /** Returns all hints for {@code key}, merged; empty if there are none. A fallback answers reads with that. */

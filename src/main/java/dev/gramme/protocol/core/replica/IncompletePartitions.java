@@ -13,13 +13,13 @@ import dev.gramme.protocol.message.ReplicaStatus;
  * another loss meanwhile. A new data directory marks every partition incomplete, because the node may have lost an
  * earlier disk.
  *
- * <p>A copy is <i>damaged</i> if its loss is certain, as after a failed checksum, and not merely possible, as in a
- * copied directory. A complete copy without damage is <i>intact</i>. If no owner's copy is intact, the damage outlasts
- * the rebuild, and the partition is <i>lost</i>: the owners hold all that is left, but a key that they lack may have
- * existed.
+ * <p>A replica is <i>damaged</i> if its loss is certain, as after a failed checksum, and not merely possible, as in a
+ * copied directory. A complete replica without damage is <i>intact</i>. If no owner's replica is intact, the damage
+ * outlasts the rebuild, and the partition is <i>lost</i>: the owners hold all that is left, but a key that they lack
+ * may have existed.
  *
  * <p>Contract: a partition is marked incomplete, here and on the disk, before any read can find that something is
- * missing. If the mark can't be written, the lost data must not look empty: reads fail as from a broken store.
+ * missing. If the marker can't be written, the lost data must not look empty: reads fail as from a broken store.
  */
 public interface IncompletePartitions {
     /** The number that stands for no loss. */
@@ -36,14 +36,14 @@ public interface IncompletePartitions {
     }
 
     /**
-     * Marks {@code partition} incomplete. The mark is on the disk when this returns.
+     * Marks {@code partition} incomplete. The marker is on the disk when this returns.
      *
-     * @throws RuntimeException the store's, if the mark can't be written
+     * @throws RuntimeException the store's, if the marker can't be written
      */
     void markIncomplete(int partition);
 
     /**
-     * Marks every partition incomplete. The marks are on the disk when this returns. Needed when this node adopts a
+     * Marks every partition incomplete. The markers are on the disk when this returns. Needed when this node adopts a
      * ring that lists it as a member and that it does not know: then it was a member before and has lost its disk. Only
      * that ring names the other owners.
      *
@@ -84,7 +84,7 @@ public interface IncompletePartitions {
         return isDamaged(partition) && !isIncomplete(partition);
     }
 
-    /** Returns {@code OK} for an intact copy, and otherwise {@code DAMAGED} or {@code INCOMPLETE}. */
+    /** Returns {@code OK} for an intact replica, and otherwise {@code DAMAGED} or {@code INCOMPLETE}. */
     default ReplicaStatus statusOf(int partition) {
         if (isDamaged(partition)) {
             return ReplicaStatus.DAMAGED;
@@ -93,8 +93,8 @@ public interface IncompletePartitions {
     }
 
     /**
-     * Sets or clears the mark of damage, unless {@link #lossOf} is no longer {@code loss}. The change is on the disk
-     * when this returns, except that a crash may bring back the mark of an incomplete partition.
+     * Sets or clears the marker of damage, unless {@link #lossOf} is no longer {@code loss}. The change is on the disk
+     * when this returns, except that a crash may bring back the marker of an incomplete partition.
      *
      * @throws RuntimeException as {@link #markIncomplete}
      */

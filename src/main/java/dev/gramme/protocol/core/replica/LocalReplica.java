@@ -18,8 +18,8 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port through which the coordinator reads and writes this node's own copies of keys, without a message: those that it
- * holds as an owner, and the hints that it keeps for other owners. {@code Replica} implements it.
+ * Port through which the coordinator reads and writes this node's own replicas of keys, without a message: those that
+ * it holds as an owner, and the hints that it keeps for other owners. {@code Replica} implements it.
  *
  * <p>A write is visible at once and durable later. It returns a {@link WriteId}, with which the caller can
  * {@linkplain Effects#await wait} for that. A state with a fence from before a purge is not stored, because it could
@@ -53,7 +53,7 @@ public interface LocalReplica {
 
     /**
      * Fixes the time of a client's put, and with it the expiry. The node that the client asked does this once, so that
-     * a copy that is coordinated late makes a version as old as the request.
+     * a duplicate that is coordinated late makes a version as old as the request.
      */
     PutCommand withRequestTime(PutCommand command, EventContext event);
 

@@ -3,7 +3,7 @@ package dev.gramme.protocol.core.report;
 /**
  * Events that are counted: as metrics in production, and in the simulator as a proof that rare paths were taken. The
  * metrics are named after them, so they keep some words of the first release: a <em>collection</em> is a purge of
- * tombstones, a <em>range</em> a partition in transfer, a <em>former life</em> an earlier run, a <em>debt</em> a
+ * tombstones, a <em>range</em> a partition in transfer, a <em>former life</em> an earlier boot, a <em>debt</em> a
  * pending update, and <em>lacking</em> means incomplete.
  */
 public enum MetricEvent {

@@ -25,7 +25,7 @@ import java.util.Set;
  *
  * <p><b>Fairness.</b> The budgets that are waiting get their slices round-robin, whatever their kind of work. A slice
  * is a fixed fraction of the rate, because a loop or a disk does nothing else while it handles one. Work that
- * restores lost copies is paced separately, by the {@link RecoveryRate}.
+ * restores lost replicas is paced separately, by the {@link RecoveryRate}.
  */
 public final class BackgroundController implements BackgroundAdmission {
     static final double IDLE_BYTES_PER_SECOND = 1 << 30;
@@ -63,7 +63,7 @@ public final class BackgroundController implements BackgroundAdmission {
 
     /**
      * Work whose steps are larger than a slice. It delays other work by one slice only, and waits out the rest, its
-     * <em>debt</em>, alone.
+     * <em>deficit</em>, alone.
      */
     private static final Set<BackgroundWork> OF_FILES =
             EnumSet.of(BackgroundWork.CHECKPOINTS, BackgroundWork.MERGES, BackgroundWork.COPIES, BackgroundWork.SCRUB);
@@ -244,7 +244,9 @@ public final class BackgroundController implements BackgroundAdmission {
         private static final long WAITING_NANOS = 50_000_000;
 
         private final BackgroundWork work;
-        /** Whether its last request was refused, other than for its own debt. It then takes part in the round-robin. */
+        /**
+         * Whether its last request was refused, other than for its own deficit. It then takes part in the round-robin.
+         */
         private boolean isHeldBack;
 
         private long askedNanos;
@@ -308,7 +310,7 @@ public final class BackgroundController implements BackgroundAdmission {
             prepaidBytes[work.ordinal()] -= prepaid;
             windowBytes += usedBytes - prepaid;
             // The bytes are converted to time at the present rate. All budgets wait for ofAllNanos of it; the rest, if
-            // any, is this budget's own debt.
+            // any, is this budget's own deficit.
             long nanos = nanosFor(usedBytes - prepaid, nowNanos);
             long ofAllNanos = OF_FILES.contains(work) ? Math.min(nanos, SECOND_NANOS / SLICES_A_SECOND) : nanos;
             nextSliceNanos = delayed(nextSliceNanos, ofAllNanos, nowNanos);

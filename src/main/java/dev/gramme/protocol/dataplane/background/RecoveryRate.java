@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Paces <em>recovery</em>, the work that restores lost copies: rebuilds, and the transfers of a ring change that
+ * Paces <em>recovery</em>, the work that restores lost replicas: rebuilds, and the transfers of a ring change that
  * excludes a member. It has an allowance of its own at the {@link AdaptiveRate}, so that it neither waits for other
  * work nor starves it. However slow clients are, it also gets a minimum, which counts payload only. Each kind of work
  * gets the whole minimum, because a node may give and take partitions at once. Not thread-safe.

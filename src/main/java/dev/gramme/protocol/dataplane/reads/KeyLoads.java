@@ -121,7 +121,7 @@ public final class KeyLoads implements OwnDisk {
     }
 
     /**
-     * Marks the reads in flight that a write makes stale. Must be called for each log record, at the end of its event.
+     * Marks the reads in flight that a write makes stale. Must be called for each log entry, at the end of its event.
      */
     public void written(List<Mutation> logEntry) {
         if (inFlight.isEmpty()) {

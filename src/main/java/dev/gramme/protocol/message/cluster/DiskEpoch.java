@@ -1,22 +1,22 @@
 package dev.gramme.protocol.message.cluster;
 
 /**
- * A point in the history of a node's disk. The node makes a new mark at each start and after writes, fsyncs it, and
- * then tells the other members. A disk that lacks a mark which a member remembers has gone back in time.
+ * A point in the history of a node's disk. The node makes a new epoch at each start and after writes, fsyncs it, and
+ * then tells the other members. A disk that lacks an epoch which a member remembers has gone back in time.
  *
- * @param generation rises each time the node finds that its disk lacks a mark, and rebuilds its data
- * @param bootId of the process that made the mark
+ * @param generation rises each time the node finds that its disk lacks an epoch, and rebuilds its data
+ * @param bootId of the process that made the epoch
  * @param count rises within that process
  */
 public record DiskEpoch(long generation, long bootId, long count) {
-    /** Stands for no mark. It precedes the history of every disk. */
+    /** Stands for no epoch. It precedes the history of every disk. */
     public static final DiskEpoch NONE = new DiskEpoch(0, 0, 0);
 
     public boolean isOfSameBoot(DiskEpoch other) {
         return generation == other.generation && bootId == other.bootId;
     }
 
-    /** Whether one process made both marks, and {@code other} was not the later one. */
+    /** Whether one process made both epochs, and {@code other} was not the later one. */
     public boolean covers(DiskEpoch other) {
         return bootId == other.bootId
                 && (generation == other.generation ? count >= other.count : generation > other.generation);

@@ -10,7 +10,7 @@ import java.util.TreeSet;
  * @param clusterId 0 if the sender knows none
  * @param ringVersion of the sender's settled ring; 0 if it has none
  * @param ringHash of that ring
- * @param judgedBootId the boot id of the process that {@code objection} is about; 0 if the sender has not judged one
+ * @param judgedBootId the boot id of the process that {@code rejection} is about; 0 if the sender has not judged one
  * @param rejection why the sender refuses that process, for operators; empty if it accepts it
  */
 public record IdentityReport(

@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param bootId a random number that is new at each start
  * @param incarnation raised with each change, and to refute a rumour that the member has failed. It begins with the
- *     wall clock's milliseconds, so that a restarted node is above its earlier run
+ *     wall clock's milliseconds, so that a restarted node is above its earlier boot
  * @param servingState whether the member takes requests
  * @param bridge the address at which it listens for other nodes, host:port
  * @param http the address of its HTTP API, host:port

@@ -73,8 +73,8 @@ class BackedUpTransactionsTest {
                 .isEqualTo(isCompleted ? List.of(BOB) : List.of());
         assertThat(plan.route(List.of(DECIDED), 1))
                 .hasSize(isCompleted ? 1 : 0)
-                .allMatch(record -> BackedUpTransactions.answersRetries(record, 999))
-                .noneMatch(record -> BackedUpTransactions.answersRetries(record, 1_000));
+                .allMatch(status -> BackedUpTransactions.answersRetries(status, 999))
+                .noneMatch(status -> BackedUpTransactions.answersRetries(status, 1_000));
     }
 
     @Test

@@ -191,12 +191,12 @@ class RestoreOfStrongKeysTest {
     }
 
     @Test
-    void a_malformed_transaction_record_is_not_stored() {
-        Key record = Key.of(Catalogue.TRANSACTIONS, "t");
+    void a_malformed_transaction_status_is_not_stored() {
+        Key status = Key.of(Catalogue.TRANSACTIONS, "t");
 
-        restore(new RestoreOptions(PurgeFence.NONE, false, false), List.of(new Message.KeyState(record, 0, BACKED_UP)));
+        restore(new RestoreOptions(PurgeFence.NONE, false, false), List.of(new Message.KeyState(status, 0, BACKED_UP)));
 
-        assertThat(backUp(record).getFirst().state()).isEqualTo(VersionSet.EMPTY);
+        assertThat(backUp(status).getFirst().state()).isEqualTo(VersionSet.EMPTY);
     }
 
     @Test

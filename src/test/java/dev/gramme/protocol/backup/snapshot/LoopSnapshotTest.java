@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A loop gives up a snapshot that may hold a part of a transaction, or may lack a value. */
 class LoopSnapshotTest {
     private static final Key KEY = Key.of("b", "k");
-    private static final Key RECORD = Key.of(Catalogue.TRANSACTIONS, "t");
+    private static final Key STATUS = Key.of(Catalogue.TRANSACTIONS, "t");
     private static final VersionSet OLD = strong(Content.value(Bytes.utf8("old"), ""));
     private static final VersionSet DELETED = strong(Content.delete());
     private static final VersionSet DECISION = strong(
@@ -114,7 +114,7 @@ class LoopSnapshotTest {
         cause(Trouble.DECISION);
 
         assertThat(read(KEY).keyStates()).map(Message.KeyState::state).containsExactly(OLD);
-        assertThat(read(RECORD).keyStates())
+        assertThat(read(STATUS).keyStates())
                 .singleElement()
                 .matches(position -> position.state().values().isEmpty());
         take(SnapshotStep.KEEP);
@@ -125,17 +125,17 @@ class LoopSnapshotTest {
         SavedStates saved = new SavedStates();
         saved.saveOnce(KEY, () -> strong(Content.value(Bytes.of(new byte[1 << 20]), "")));
         BackupPage last = new BackupPage(
-                true, List.of(new Message.KeyState(KEY, 0, DELETED), new Message.KeyState(RECORD, 0, DELETED)), true);
+                true, List.of(new Message.KeyState(KEY, 0, DELETED), new Message.KeyState(STATUS, 0, DELETED)), true);
 
         assertThat(saved.atCut(last).complete()).isFalse();
     }
 
     @Test
     void a_decision_that_only_a_page_reveals_ends_the_snapshot() {
-        disk.owned.put(RECORD, DECISION);
+        disk.owned.put(STATUS, DECISION);
         take(SnapshotStep.WATCH, SnapshotStep.CUT, SnapshotStep.CONFIRM);
 
-        assertThat(read(RECORD)).isNull();
+        assertThat(read(STATUS)).isNull();
         assertThat(succeeds(1, SnapshotStep.KEEP)).isFalse();
     }
 
@@ -176,10 +176,10 @@ class LoopSnapshotTest {
                 nanos = event().nanosIn(LoopSnapshot.LEASE_MILLIS + 1);
                 snapshot.tick(event());
             }
-            case DECISION -> write(RECORD, DECISION);
+            case DECISION -> write(STATUS, DECISION);
             case END_OF_UNKNOWN_DECISION -> {
-                disk.owned.put(RECORD, DECISION);
-                write(RECORD, DELETED);
+                disk.owned.put(STATUS, DECISION);
+                write(STATUS, DELETED);
             }
         }
     }

@@ -90,7 +90,7 @@ class PartitionReadTest {
 
     @ParameterizedTest
     @EnumSource(names = {"RECEIVING", "UNCHECKED"})
-    void only_an_intact_copy_counts_in_the_settled_ring(ReplicaCondition condition) {
+    void only_an_intact_replica_counts_in_the_settled_ring(ReplicaCondition condition) {
         answer("ab", ring(1, "abc"), null);
         conditions.put("b", condition);
         assertThat(read().isComplete()).isFalse();

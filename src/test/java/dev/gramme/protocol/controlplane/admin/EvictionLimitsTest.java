@@ -35,13 +35,13 @@ class EvictionLimitsTest {
     }
 
     @Test
-    void the_spread_worsens_if_a_zone_is_lost_although_none_has_more_than_two_copies() {
+    void the_spread_worsens_if_a_zone_is_lost_although_none_has_more_than_two_replicas() {
         assertThat(EvictionLimits.rejectionOfSpread(ring(4, "aabbc"), ring(4, "aabb")))
                 .isPresent();
     }
 
     @Test
-    void the_spread_worsens_if_a_zone_gets_more_copies_although_no_zone_is_lost() {
+    void the_spread_worsens_if_a_zone_gets_more_replicas_although_no_zone_is_lost() {
         Ring even = ring(6, "aaabbbb");
         assertThat(EvictionLimits.rejectionOfSpread(even, ring(6, "aabbbb"))).isPresent();
         assertThat(EvictionLimits.rejectionOfSpread(even, ring(6, "aaabbb"))).isEmpty();

@@ -125,7 +125,7 @@ class PlanWarningsTest {
     }
 
     @Test
-    void a_second_site_warns_of_single_copies_and_of_requests_that_wait_for_it() {
+    void a_second_site_warns_of_single_replicas_and_of_requests_that_wait_for_it() {
         Ring one = Claim.first(16, 3, sites(3, 0, 0).members().values());
         Ring full = sites(3, 3, 0);
 

@@ -71,7 +71,7 @@ class AdmissionRulesTest {
         "true, false, true, false",
         "true, true, false, false"
     })
-    void a_lone_founder_with_data_yields_only_in_its_first_run_to_a_cluster_that_lists_and_knew_it(
+    void a_lone_founder_with_data_yields_only_in_its_first_boot_to_a_cluster_that_lists_and_knew_it(
             boolean isFirstBoot, boolean isListed, boolean wasKnown, boolean yields) {
         Ring alone = Claim.first(8, 3, List.of(new RingMember(SELF, "z", 100)));
         Set<IdentityReport.Fact> facts = Set.of(
@@ -108,7 +108,7 @@ class AdmissionRulesTest {
                         Topologies.settled(ring),
                         ClusterIdentity.NONE.withId(ID),
                         isEmpty,
-                        /* isFirstRun= */ false)
+                        /* isFirstBoot= */ false)
                 .rejection(CALLER, new IdentityReport(clusterId, ringVersion, ring.hash(), facts, 0, ""), () -> all)
                 .isEmpty();
     }

@@ -21,12 +21,12 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A mark is the only proof of a rollback, so none is discarded while it may still be needed. */
+/** A disk epoch is the only proof of a rollback, so none is discarded while it may still be needed. */
 class DiskEpochsTest {
     private static final SavedDiskEpochs FIRST_BOOT = SavedDiskEpochs.NONE.withNextEpoch(1);
 
     @Test
-    void a_witness_gets_a_newer_mark_only_if_the_disk_accounts_for_its_old_one() {
+    void a_witness_gets_a_newer_epoch_only_if_the_disk_accounts_for_its_old_one() {
         SavedDiskEpochs secondBoot = FIRST_BOOT.withNextEpoch(2);
         DiskEpochWitness witness = new DiskEpochWitness();
         witness.heard(new Message.DiskEpochs(9, 3, DiskEpoch.NONE, secondBoot.latestOf(2), true, true));
@@ -36,7 +36,7 @@ class DiskEpochsTest {
     }
 
     @Test
-    void a_disk_accounts_for_its_last_256_runs() {
+    void a_disk_accounts_for_its_last_256_boots() {
         SavedDiskEpochs epochs = FIRST_BOOT;
         for (int bootId = 2; bootId <= 256; bootId++) {
             epochs = epochs.withNextEpoch(bootId);
@@ -48,7 +48,7 @@ class DiskEpochsTest {
     }
 
     @Test
-    void the_mark_of_a_joining_node_is_kept() {
+    void the_epoch_of_a_joining_node_is_kept() {
         TransitionCluster four = TransitionCluster.of(4, 3);
         Topology joining = Topologies.of(1, four.settled, four.propose(four.nodes.ids), null, false, new BitSet());
 
@@ -56,7 +56,7 @@ class DiskEpochsTest {
         assertThat(remembered(four.id(4), Topologies.settled(four.settled))).isEqualTo(DiskEpoch.NONE);
     }
 
-    /** Starts a member that has saved a mark of {@code node}, and asks it for that mark. */
+    /** Starts a member that has saved an epoch of {@code node}, and asks it for that epoch. */
     private static DiskEpoch remembered(NodeId node, Topology topology) {
         NodeId self = topology.settled().memberIds().first();
         ControlSettings settings = new ControlSettings(

@@ -37,24 +37,24 @@ class RolledBackDiskTest {
     void write_after_a_snapshot() {
         cluster.startAll();
         cluster.run(2_000);
-        snapshot = Objects.requireNonNull(cluster.marksOnDisk.get(FIRST));
+        snapshot = Objects.requireNonNull(cluster.epochsOnDisk.get(FIRST));
         cluster.at(1).handle(new ControlEvent.LogAdvanced());
         cluster.run(2_000);
     }
 
     private Process restore() {
-        cluster.marksOnDisk.put(FIRST, snapshot);
+        cluster.epochsOnDisk.put(FIRST, snapshot);
         return cluster.restart(1);
     }
 
-    private static long verdicts(Process process) {
+    private static long decisions(Process process) {
         return process.effects.stream()
                 .filter(effect -> effect instanceof ControlEffect.SaveEpochs write && write.witness() != null)
                 .count();
     }
 
     @Test
-    void a_member_that_has_gone_back_to_an_older_version_is_remembered_as_older_although_it_sent_no_mark() {
+    void a_member_that_has_gone_back_to_an_older_version_is_remembered_as_older_although_it_sent_no_epoch() {
         NodeId second = ControlCluster.node(2);
         cluster.kill(2);
         cluster.run(10_000);
@@ -84,7 +84,7 @@ class RolledBackDiskTest {
     }
 
     @Test
-    void four_witnesses_cause_one_rebuild_even_if_one_answers_a_later_run() {
+    void four_witnesses_cause_one_rebuild_even_if_one_answers_a_later_boot() {
         cluster.kill(5);
         Process restored = restore();
         cluster.run(3_000);
@@ -92,12 +92,12 @@ class RolledBackDiskTest {
         cluster.restart(5);
         cluster.run(3_000);
 
-        assertThat(verdicts(restored)).isOne();
-        assertThat(verdicts(later)).isZero();
+        assertThat(decisions(restored)).isOne();
+        assertThat(decisions(later)).isZero();
     }
 
     @Test
-    void a_verdict_that_the_disk_refuses_keeps_the_node_out_and_is_found_again_after_a_crash() {
+    void a_decision_that_the_disk_refuses_keeps_the_node_out_and_is_found_again_after_a_crash() {
         Process restored = restore();
         restored.isDiskFull = true;
         cluster.run(4_000);
@@ -105,7 +105,7 @@ class RolledBackDiskTest {
 
         Process later = cluster.restart(1);
         cluster.run(3_000);
-        assertThat(verdicts(later)).isOne();
+        assertThat(decisions(later)).isOne();
         assertThat(later.plane.view().isDiskChecked()).isTrue();
     }
 
@@ -137,7 +137,7 @@ class RolledBackDiskTest {
     }
 
     @Test
-    void the_actor_is_resumed_when_every_member_has_saved_the_new_run() {
+    void the_actor_is_resumed_when_every_member_has_saved_the_new_boot() {
         cluster.at(5).isDiskFull = true;
         Process restarted = cluster.restart(1);
         cluster.run(3_000);
@@ -165,14 +165,14 @@ class RolledBackDiskTest {
                 .handle(new ControlEvent.SeedsResolved(List.of(ControlCluster.address(1))));
         cluster.run(2_000);
         join(joining);
-        SavedDiskEpochs early = Objects.requireNonNull(cluster.marksOnDisk.get(joining));
+        SavedDiskEpochs early = Objects.requireNonNull(cluster.epochsOnDisk.get(joining));
         cluster.at(6).handle(new ControlEvent.LogAdvanced());
         cluster.run(2_000);
         cluster.kill(6);
         ask(new ClusterCommand.Cancel());
         cluster.run(2_000);
 
-        cluster.marksOnDisk.put(joining, early);
+        cluster.epochsOnDisk.put(joining, early);
         Process restored = cluster.restart(6);
         cluster.run(3_000);
         join(joining);
@@ -208,19 +208,19 @@ class RolledBackDiskTest {
 
     @Test
     void an_empty_disk_is_no_rollback_but_the_return_of_the_old_one_is() {
-        snapshot = Objects.requireNonNull(cluster.marksOnDisk.get(FIRST));
+        snapshot = Objects.requireNonNull(cluster.epochsOnDisk.get(FIRST));
         cluster.kill(1);
         Process wiped = cluster.start(1);
         cluster.run(3_000);
         Process restored = restore();
         cluster.run(3_000);
 
-        assertThat(verdicts(wiped)).isZero();
-        assertThat(verdicts(restored)).isOne();
+        assertThat(decisions(wiped)).isZero();
+        assertThat(decisions(restored)).isOne();
     }
 
     @Test
-    void an_idle_node_neither_sends_nor_saves_marks() {
+    void an_idle_node_neither_sends_nor_saves_epochs() {
         cluster.at(1).effects.clear();
         cluster.run(15_000);
 

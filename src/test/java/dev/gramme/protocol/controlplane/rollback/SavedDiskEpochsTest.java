@@ -20,7 +20,7 @@ class SavedDiskEpochsTest {
     }
 
     @Test
-    void the_file_of_version_0_6_shows_that_its_members_know_marks() {
+    void the_file_of_version_0_6_shows_that_its_members_know_epochs() {
         ByteWriter file = new ByteWriter(64).u8(1).count(0).count(1).text(MEMBER.name());
         DiskEpochCodec.writeEpoch(file, EPOCH);
 

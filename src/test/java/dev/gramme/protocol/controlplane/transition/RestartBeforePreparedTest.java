@@ -41,17 +41,17 @@ class RestartBeforePreparedTest {
     void the_node_is_prepared_only_when_all_its_loops_have_caught_up() {
         proposeThatAnOwnerLeaves();
         RingSnapshot table = new RingSnapshot(four.settled, four.proposal, List.of());
-        RingTransition standing =
+        RingTransition transition =
                 new RingTransition(gainer, 2, Ring.empty(four.settled.partitions(), 3), TransitionRules.UNANIMITY);
-        standing.resume(new PersistedTopology(table, null, new BitSet(), new TreeMap<>(), 0, false));
-        standing.advance(new TreeMap<>());
-        assertNull(standing.phase());
-        standing.caughtUp(0, standing.topology().epoch());
-        standing.advance(new TreeMap<>());
-        assertNull(standing.phase());
-        standing.caughtUp(1, standing.topology().epoch());
-        standing.advance(new TreeMap<>());
-        assertEquals(Phase.PREPARED, standing.phase());
+        transition.resume(new PersistedTopology(table, null, new BitSet(), new TreeMap<>(), 0, false));
+        transition.advance(new TreeMap<>());
+        assertNull(transition.phase());
+        transition.caughtUp(0, transition.topology().epoch());
+        transition.advance(new TreeMap<>());
+        assertNull(transition.phase());
+        transition.caughtUp(1, transition.topology().epoch());
+        transition.advance(new TreeMap<>());
+        assertEquals(Phase.PREPARED, transition.phase());
     }
 
     @Test

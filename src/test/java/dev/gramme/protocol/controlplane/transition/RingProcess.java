@@ -35,7 +35,7 @@ public final class RingProcess {
     private final TreeSet<String> pulling = new TreeSet<>();
     private long incarnation;
 
-    /** Grows when the process ends, so that events for the previous run are lost. */
+    /** Grows when the process ends, so that events for the previous boot are lost. */
     int bootId;
 
     /** The node never starts again. */
@@ -288,8 +288,8 @@ public final class RingProcess {
                 }));
     }
 
-    private void inThisBoot(int ofRun, Runnable task) {
-        if (agreement != null && bootId == ofRun) {
+    private void inThisBoot(int ofBoot, Runnable task) {
+        if (agreement != null && bootId == ofBoot) {
             task.run();
         }
     }

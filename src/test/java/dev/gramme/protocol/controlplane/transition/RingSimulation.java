@@ -18,9 +18,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@link RingAgreement}s under simulated time, with as little as possible around them. Exchanges of tables and records
- * are random, and can be lost, late, doubled and reordered. Loops learn of a topology late. Processes end and start
- * again from their disks. All randomness comes from one seed.
+ * {@link RingAgreement}s under simulated time, with as little as possible around them. Exchanges of tables and
+ * descriptors are random, and can be lost, late, doubled and reordered. Loops learn of a topology late. Processes end
+ * and start again from their disks. All randomness comes from one seed.
  */
 public final class RingSimulation {
     public static final int PARTITIONS = 8;

@@ -15,7 +15,7 @@ class GetScheduleTest {
     private final GetSchedule timers = new GetSchedule(BEGIN, BEGIN + 5_000 * MILLI, TIMEOUT_MILLIS, 0);
 
     @Test
-    void another_owner_is_asked_after_the_patience_for_those_that_were_asked() {
+    void another_owner_is_asked_after_the_hedge_delay_for_those_that_were_asked() {
         timers.armHedge(BEGIN, 3 * MILLI, false);
         assertFalse(timers.isHedgeDue(BEGIN + 3 * MILLI - 1));
         assertTrue(timers.isHedgeDue(BEGIN + 3 * MILLI));

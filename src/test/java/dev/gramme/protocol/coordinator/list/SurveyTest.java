@@ -73,7 +73,7 @@ class SurveyTest {
     }
 
     @Test
-    void a_copy_that_was_lost_does_not_pass_for_empty() {
+    void a_replica_that_was_lost_does_not_pass_for_empty() {
         cluster.disks.get(self).losses.markIncomplete(partition);
         cluster.disks.get(self).apply(new Mutation.DropPartition(partition));
 

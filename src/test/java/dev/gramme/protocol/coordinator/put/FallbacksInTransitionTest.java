@@ -67,7 +67,7 @@ class FallbacksInTransitionTest {
         assertEquals(2, nodes.count(MetricEvent.OWNER_ASKED_AS_FALLBACK));
         assertTrue(
                 nodes.disks.get(joiningNode).hint(key, stayingOwners.get(1)).isEmpty(),
-                "a hint that points to its own copy");
+                "a hint that points to its own replica");
         PutOutcome.Failed strict = assertInstanceOf(PutOutcome.Failed.class, put(stayingOwners.get(0), 2, true));
         assertEquals(Failure.UNAVAILABLE, strict.failure());
         PutOutcome.Failed three = assertInstanceOf(PutOutcome.Failed.class, put(stayingOwners.get(0), 3, false));
@@ -118,7 +118,7 @@ class FallbacksInTransitionTest {
             nodes.pass(10);
         }
         assertInstanceOf(PutOutcome.Written.class, nodes.puts.get(request));
-        assertNotNull(nodes.disks.get(joiningNode).hint(key, absent), "its copy counted for the absent owner");
+        assertNotNull(nodes.disks.get(joiningNode).hint(key, absent), "its replica counted for the absent owner");
 
         four.withdraw();
         four.setPhaseOfAll(null, false);

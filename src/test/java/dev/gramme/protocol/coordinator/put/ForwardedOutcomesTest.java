@@ -109,7 +109,7 @@ class ForwardedOutcomesTest {
     }
 
     @Test
-    void a_duplicate_of_an_earlier_answer_does_not_settle_the_second_copy_at_the_same_node() {
+    void a_duplicate_of_an_earlier_answer_does_not_settle_the_second_duplicate_at_the_same_node() {
         cluster.bucket(KEY.bucket(), ConflictPolicy.STRONG);
         begin();
         MiniCluster.Flight first = forwarded.getFirst();

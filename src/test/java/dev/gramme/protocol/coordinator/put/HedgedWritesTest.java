@@ -37,7 +37,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One copy of a write is acknowledged, and another reaches a node after later writes. */
+/** One duplicate of a write is acknowledged, and another reaches a node after later writes. */
 class HedgedWritesTest {
     private static final Key KEY = Key.of("b", "k");
     private static final int DELAY_MILLIS = 10;
@@ -47,10 +47,10 @@ class HedgedWritesTest {
     private final NodeId c = three.owners(KEY).getLast();
     private final long firstMillis = three.wallMillis();
     private final PutCommand write = three.command(KEY, CausalContext.EMPTY, "hedged");
-    private final PutCommand first = copy(write, DELAY_MILLIS);
-    private final PutCommand second = copy(write, 5_000);
+    private final PutCommand first = duplicate(write, DELAY_MILLIS);
+    private final PutCommand second = duplicate(write, 5_000);
 
-    private PutCommand copy(PutCommand command, long windowMillis) {
+    private PutCommand duplicate(PutCommand command, long windowMillis) {
         return command.withOptions(command.options()
                 .withAttempt(new AttemptTimes(firstMillis, firstMillis + DELAY_MILLIS, firstMillis + windowMillis)));
     }
@@ -86,7 +86,7 @@ class HedgedWritesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SIBLINGS", "LAST_WRITE_WINS", "STRONG"})
-    void no_copy_acts_again_on_a_key_that_has_forgotten_it(ConflictPolicy policy) {
+    void no_duplicate_acts_again_on_a_key_that_has_forgotten_it(ConflictPolicy policy) {
         three.bucket(KEY.bucket(), policy);
         written(a, second);
         three.pass(policy == ConflictPolicy.STRONG ? 17_000 : 0);
@@ -100,7 +100,7 @@ class HedgedWritesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"SIBLINGS", "LAST_WRITE_WINS"})
-    void a_node_that_has_missed_everything_refuses_the_copy_that_has_waited_for_it(ConflictPolicy policy) {
+    void a_node_that_has_missed_everything_refuses_the_duplicate_that_has_waited_for_it(ConflictPolicy policy) {
         three.bucket(KEY.bucket(), policy);
         three.lost = flight -> flight.to().equals(c);
         three.pause(DELAY_MILLIS);
@@ -114,7 +114,7 @@ class HedgedWritesTest {
     }
 
     @Test
-    void a_copy_within_its_deadline_loses_against_a_later_write_at_a_node_that_has_missed_the_other_copy() {
+    void a_duplicate_within_its_deadline_loses_against_a_later_write_at_a_node_that_has_missed_the_other_duplicate() {
         three.bucket(KEY.bucket(), ConflictPolicy.LAST_WRITE_WINS);
         three.lost = flight -> flight.to().equals(c);
         written(a, first);
@@ -168,7 +168,7 @@ class HedgedWritesTest {
     @Tag("slow")
     void a_document_that_has_forgotten_an_increment_does_not_count_it_again() {
         three.bucket(KEY.bucket(), ConflictPolicy.MERGE);
-        PutCommand increment = copy(patch("hedged", "{\"increment\":{\"/n\":1}}"), 5_000);
+        PutCommand increment = duplicate(patch("hedged", "{\"increment\":{\"/n\":1}}"), 5_000);
         written(a, increment);
         for (int i = 0; i < 10 && DocumentState.remembers(three.held(a, KEY), increment.action()); i++) {
             String prefix = i + "x".repeat(900);
@@ -188,7 +188,7 @@ class HedgedWritesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_copy_that_a_cut_off_node_has_stored_in_time_is_recognised_after_many_writes(boolean isFirstCutOff) {
+    void a_duplicate_that_a_cut_off_node_has_stored_in_time_is_recognised_after_many_writes(boolean isFirstCutOff) {
         introduceMembers(three);
         three.lost = flight -> flight.from().equals(c) || flight.to().equals(c);
         three.send(c, isFirstCutOff ? first : second);

@@ -50,7 +50,7 @@ class LateForwardedPutsTest {
     }
 
     @Test
-    void a_put_meant_for_a_previous_run_is_not_written_and_is_indeterminate() {
+    void a_put_meant_for_a_previous_boot_is_not_written_and_is_indeterminate() {
         DataPlane plane = plane(2);
         List<DataEffect> effects = plane.handle(received(7, BOOT_ID - 1), now(1));
         assertTrue(minted(effects).isEmpty());
@@ -62,13 +62,13 @@ class LateForwardedPutsTest {
     }
 
     @Test
-    void puts_for_this_run_and_for_an_unknown_run_are_accepted() {
+    void puts_for_this_boot_and_for_an_unknown_boot_are_accepted() {
         assertEquals(1, minted(plane(2).handle(received(7, BOOT_ID), now(1))).size());
         assertEquals(1, minted(plane(2).handle(received(7, 0), now(1))).size());
     }
 
     @Test
-    void a_late_copy_of_a_refused_put_is_ignored() {
+    void a_late_duplicate_of_a_refused_put_is_ignored() {
         DataPlane plane = plane(2);
         plane.handle(new DataEvent.Tick(), now(1_000));
         assertEquals(1, refusals(plane.handle(received(7, BOOT_ID), now(3_000))).size(), "the process was paused");
@@ -76,7 +76,7 @@ class LateForwardedPutsTest {
     }
 
     @Test
-    void a_forwarded_put_names_the_run_id_of_its_receiver() {
+    void a_forwarded_put_names_the_boot_id_of_its_receiver() {
         Ring ring = ring(1);
         Key key = Stream.iterate(0, i -> i + 1)
                 .map(i -> Key.of("b", "k" + i))
@@ -126,7 +126,7 @@ class LateForwardedPutsTest {
     /**
      * The plane of one of two nodes.
      *
-     * @param replicas the number of copies of each key
+     * @param replicas the number of replicas of each key
      */
     private DataPlane plane(int replicas) {
         TreeMap<NodeId, Liveness> liveness = new TreeMap<>();

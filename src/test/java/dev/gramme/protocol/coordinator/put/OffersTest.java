@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The losing copy of a hedged command can be taken only before the client can have written anything newer. */
+/** The losing duplicate of a hedged command can be taken only before the client can have written anything newer. */
 class OffersTest {
     private static final Key KEY = Key.of("b", "k");
 

@@ -80,7 +80,7 @@ class PutsInSitesTest {
     }
 
     @Test
-    void a_cut_link_makes_no_further_copies() {
+    void a_cut_link_makes_no_further_replicas() {
         assertThat(hints(2, Quorum.SLOPPY, "o1", "o2", "o3", "o4"))
                 .containsExactly("r1 for o1", "r1 for o2", "r1 for o3");
     }

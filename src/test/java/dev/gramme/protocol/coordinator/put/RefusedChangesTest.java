@@ -53,7 +53,7 @@ class RefusedChangesTest {
     }
 
     @Test
-    void two_waiting_copies_of_a_change_count_once() {
+    void two_waiting_duplicates_of_a_change_count_once() {
         assertThat(behindSlowWrite(() -> {}, increment("twice", 10), increment("twice", 10)))
                 .hasOnlyElementsOfType(PutOutcome.Written.class);
         assertThat(read().latestValue().text()).isEqualTo("{\"n\":11}");

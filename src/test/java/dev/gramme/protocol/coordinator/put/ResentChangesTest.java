@@ -46,7 +46,9 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An owner stores a change of a document and falls silent, while the document forgets the copy of another owner. */
+/**
+ * An owner stores a change of a document and falls silent, while the document forgets the duplicate of another owner.
+ */
 class ResentChangesTest {
     private static final Key KEY = Key.of("b", "k");
     private static final RetryWindow TWO_ENTRIES = new RetryWindow(15_000, 5_000, 4_000, 128, 2, 2);
@@ -177,7 +179,7 @@ class ResentChangesTest {
     }
 
     @Test
-    void a_first_copy_that_is_delivered_late_does_nothing() {
+    void a_first_duplicate_that_is_delivered_late_does_nothing() {
         four.put(second, depositAs(RequestOptions.Duplicate.FURTHER));
         addThreeWithout(entry);
         four.put(first, deposit);

@@ -76,7 +76,7 @@ class SecondReplicaTest {
 
     @ParameterizedTest
     @CsvSource({"LOCAL, IN_SITE", "LOCAL, ANYWHERE", "SLOPPY, ANYWHERE"})
-    void another_node_of_the_site_keeps_the_second_copy_while_the_link_is_cut(
+    void another_node_of_the_site_keeps_the_second_replica_while_the_link_is_cut(
             Quorum quorum, SecondReplica secondReplica) {
         begin(quorum, secondReplica, "o1", "o2");
         assertThat(isAcknowledged()).isFalse();
@@ -85,7 +85,7 @@ class SecondReplicaTest {
     }
 
     @Test
-    void the_second_copy_needs_no_answer_from_the_other_site() {
+    void the_second_replica_needs_no_answer_from_the_other_site() {
         begin(Quorum.LOCAL, SecondReplica.ANYWHERE);
         answer("r2", WriteAttempt.State.STORED);
         assertThat(isAcknowledged()).isTrue();
@@ -114,7 +114,7 @@ class SecondReplicaTest {
 
     @ParameterizedTest
     @CsvSource({"STORED", "LATE"})
-    void a_suspect_is_asked_for_the_second_copy_and_waited_for_until_it_is_late(WriteAttempt.State outcome) {
+    void a_suspect_is_asked_for_the_second_replica_and_waited_for_until_it_is_late(WriteAttempt.State outcome) {
         ofMissingNodes = SUSPECT;
         begin(Quorum.LOCAL, SecondReplica.IN_SITE, "r2");
         assertThat(isAcknowledged()).isFalse();
@@ -124,12 +124,12 @@ class SecondReplicaTest {
     }
 
     @Test
-    void a_suspicion_does_not_end_the_wait_for_a_second_copy_that_is_in_flight() {
+    void a_suspicion_does_not_end_the_wait_for_a_second_replica_that_is_in_flight() {
         MiniCluster four = new MiniCluster(4, 3);
         NodeId neighbour = four.ids.get(1);
         NodeId asked = four.ids.getFirst();
         four.bucket(BucketProperties.defaults("t", 3).with(new TableDefinition("{}", false)));
-        // These two can't store the copy. But they are up, so the coordinator has no reason to doubt its own view.
+        // These two can't store the replica. But they are up, so the coordinator has no reason to doubt its own view.
         four.ids.subList(2, 4).forEach(full -> four.publish(full, new Liveness(Liveness.State.UP, false)));
         four.stuckDisk = neighbour::equals;
         Key key = IntStream.range(0, 100)
@@ -149,7 +149,7 @@ class SecondReplicaTest {
     }
 
     @Test
-    void a_client_that_chooses_one_copy_waits_for_no_other() {
+    void a_client_that_chooses_one_replica_waits_for_no_other() {
         begin(Quorum.SLOPPY, SecondReplica.NOWHERE);
         assertThat(isAcknowledged()).isTrue();
     }

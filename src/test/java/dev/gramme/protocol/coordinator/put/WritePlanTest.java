@@ -115,7 +115,7 @@ class WritePlanTest {
         plan.update(view);
         set(State.STORED, "c");
         assertThat(plan.leastFilled().filled())
-                .as("c and the hint for c are one copy")
+                .as("c and the hint for c are one replica")
                 .isEqualTo(2);
         set(State.STORED, "s>b");
         assertThat(plan.isWritten()).isTrue();
@@ -155,12 +155,12 @@ class WritePlanTest {
         begin(CHANGING, "c", 2, "cd");
         assertThat(attempts()).containsExactly("c", "d", "c>a", "d>b");
         set(State.STORED, "c", "c>a");
-        assertThat(plan.leastFilled().filled()).as("one node is one copy").isEqualTo(1);
+        assertThat(plan.leastFilled().filled()).as("one node is one replica").isEqualTo(1);
         assertThat(plan.replicas()).isEqualTo(1);
     }
 
     @Test
-    void the_place_of_an_owner_that_has_ended_the_change_needs_no_copy() {
+    void the_place_of_an_owner_that_has_ended_the_change_needs_no_replica() {
         begin(CHANGING, "a", 2, "abcd");
         set(State.STORED, "a", "d");
         assertThat(plan.isWritten()).isFalse();

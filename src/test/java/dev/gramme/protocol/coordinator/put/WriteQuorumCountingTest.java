@@ -37,7 +37,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * W counts owners: a hint and the copy of its owner count once, because they become one copy when the hint is
+ * W counts owners: a hint and the replica of its owner count once, because they become one replica when the hint is
  * delivered.
  */
 class WriteQuorumCountingTest {
@@ -65,7 +65,7 @@ class WriteQuorumCountingTest {
             new BackgroundController(BackgroundPace.ADAPTIVE));
 
     @Test
-    void a_hint_and_the_copy_of_its_owner_count_once_for_w() {
+    void a_hint_and_the_replica_of_its_owner_count_once_for_w() {
         List<DataEffect> begun =
                 handle(new DataEvent.Received(requester, new Message.CoordinatePut(5, putAtAll(), PurgeFence.NONE, 0)));
         WriteId writeId = begun.stream()
@@ -81,7 +81,8 @@ class WriteQuorumCountingTest {
         List<PutOutcome> answers = new ArrayList<>(answersOf(handle(new DataEvent.Persisted(writeId))));
         answers.addAll(answersOf(ok(owners.get(0), id)));
         answers.addAll(answersOf(ok(owners.get(1), id)));
-        assertEquals(List.of(), answers, "three acknowledgements, but the hint and the copy of its owner count once");
+        assertEquals(
+                List.of(), answers, "three acknowledgements, but the hint and the replica of its owner count once");
         answers.addAll(answersOf(ok(owners.get(2), id)));
         assertEquals(1, answers.size());
         assertEquals(

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** One copy of each strong key, with a clock that the test advances. */
+/** One replica of each strong key, with a clock that the test advances. */
 public final class StrongKeys implements LocalClient {
     public final SortedMap<Key, VersionSet> states = new TreeMap<>();
     public Catalogue buckets = Catalogue.EMPTY;

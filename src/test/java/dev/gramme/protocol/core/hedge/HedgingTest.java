@@ -47,7 +47,7 @@ class HedgingTest {
     }
 
     @Test
-    void patience_grows_when_all_nodes_are_slow() {
+    void the_hedge_delay_grows_when_all_nodes_are_slow() {
         for (int i = 0; i < 300; i++) {
             hedging.usual(KIND).measured((i < 100 ? 1 : 40) * MILLI, i * MILLI);
         }

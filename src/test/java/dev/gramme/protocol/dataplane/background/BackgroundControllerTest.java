@@ -199,12 +199,12 @@ class BackgroundControllerTest {
 
     @Test
     void latency_that_is_usual_without_background_work_does_not_lower_the_rate() {
-        BackgroundController patient = new BackgroundController(BackgroundPace.ADAPTIVE);
+        BackgroundController adaptive = new BackgroundController(BackgroundPace.ADAPTIVE);
         SimulatedForeground slow =
-                new SimulatedForeground(patient, 3, 60).room(ROOM).clients(200, 0.1);
+                new SimulatedForeground(adaptive, 3, 60).room(ROOM).clients(200, 0.1);
         slow.pass(60);
-        slow.pass(60, slow.greedy(patient.of(BackgroundWork.HINTS), SLICE));
-        double rate = patient.bytesPerSecond(slow.now());
+        slow.pass(60, slow.greedy(adaptive.of(BackgroundWork.HINTS), SLICE));
+        double rate = adaptive.bytesPerSecond(slow.now());
         assertTrue(rate > 3 * AdaptiveRate.MIN_BYTES_PER_SECOND, "it is " + rate);
     }
 

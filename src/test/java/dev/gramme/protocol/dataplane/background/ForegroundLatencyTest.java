@@ -61,7 +61,7 @@ class ForegroundLatencyTest {
         assertEquals(RequestOrigin.BACKGROUND, RequestIds.originOf(repair));
         receive(repair);
         latency.eventBegins(
-                new DataEvent.Get(1, new GetCommand(BackgroundDeletes.RECORDS, RequestOptions.DEFAULT)), 0, 0);
+                new DataEvent.Get(1, new GetCommand(BackgroundDeletes.STATUSES, RequestOptions.DEFAULT)), 0, 0);
 
         latency.eventEnds(
                 List.of(

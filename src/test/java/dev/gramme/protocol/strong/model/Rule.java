@@ -60,7 +60,7 @@ enum Rule {
 
     // Lost disks during a change of the ring.
 
-    /** The copy of the leaving owner alone is enough only if that owner is complete. */
+    /** The replica of the leaving owner alone is enough only if that owner is complete. */
     A_SINGLE_SOURCE_IS_COMPLETE(13_101),
     AN_INCOMPLETE_GAINING_OWNER_ASKS_ALL,
     READY_NODES_COUNT_NO_INCOMPLETE_OWNER,

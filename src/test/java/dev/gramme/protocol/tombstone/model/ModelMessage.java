@@ -18,7 +18,7 @@ sealed interface ModelMessage {
 
     record Get(int op, int key) implements ModelMessage {}
 
-    /** @param counts whether it comes from an owner whose copy is complete */
+    /** @param counts whether it comes from an owner whose replica is complete */
     record GetReply(int op, VersionSet state, long fence, long purgedFence, boolean counts) implements ModelMessage {}
 
     /** Step 1, to every owner: asks for the keys of which it holds nothing but tombstones, and for its fences. */
@@ -32,7 +32,7 @@ sealed interface ModelMessage {
      * Step 2, to every member: asks it to adopt this fence, and to promise that it keeps nothing older.
      *
      * @param purgedFence the highest of any owner
-     * @param bootId to an owner: the run in which it confirmed
+     * @param bootId to an owner: the boot in which it confirmed
      */
     record Raise(int round, long fence, long purgedFence, int bootId) implements ModelMessage {}
 

@@ -43,7 +43,7 @@ final class ModelNode {
         round = null;
         fence = disk.promisedFence;
         comparedWith.clear();
-        // The mark of an incomplete partition is on the disk, so it stays.
+        // The marker of an incomplete partition is on the disk, so it stays.
     }
 
     /** The fence of this node's answer: its own data has the current fence, hints have the promised one. */
@@ -173,8 +173,8 @@ final class ModelNode {
 
     private void raise(int from, ModelMessage.Raise raise) {
         heardOf(model.holds(Rule.NO_PROMISE_AFTER_DATA_LOSS) ? raise.purgedFence() : 0);
-        boolean isOtherRun = owns() && raise.bootId() != bootId && model.holds(Rule.NO_PROMISE_AFTER_DATA_LOSS);
-        if (incomplete || isOtherRun && model.holds(Rule.CONFIRM_BEFORE_PROMISE)) {
+        boolean isOtherBoot = owns() && raise.bootId() != bootId && model.holds(Rule.NO_PROMISE_AFTER_DATA_LOSS);
+        if (incomplete || isOtherBoot && model.holds(Rule.CONFIRM_BEFORE_PROMISE)) {
             model.send(id, from, new ModelMessage.Promised(raise.round(), -1));
             return;
         }

@@ -106,7 +106,7 @@ final class PurgeModel {
         }
     }
 
-    /** How many copies acknowledge a write. Where disks lose data, one copy is not enough. */
+    /** How many replicas acknowledge a write. Where disks lose data, one replica is not enough. */
     int acknowledgedAt() {
         return trouble == Trouble.OLD_DISK || trouble == Trouble.NEW_DISK ? 2 : 1;
     }

@@ -26,7 +26,7 @@ enum Rule {
     /** An owner forgets only keys that have not changed since it confirmed them. */
     DIGESTS_ARE_COMPARED(Trouble.NONE, 3),
     /**
-     * An owner promises only in the run in which it confirmed, and the request names the last purge. So an owner whose
+     * An owner promises only in the boot in which it confirmed, and the request names the last purge. So an owner whose
      * disk was put back to an earlier time does not promise as if it still held what it had confirmed.
      */
     NO_PROMISE_AFTER_DATA_LOSS(Trouble.OLD_DISK, 4431),

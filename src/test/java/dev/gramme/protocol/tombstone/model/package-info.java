@@ -29,8 +29,8 @@
  *   <li>Only then all members are asked to adopt the round's fence. A member promises it when all its requests with
  *       lower fences are over and it keeps no hint of the partition. A member with a higher fence refuses, which ends
  *       the round.
- *   <li>When all have promised, the owners are told to purge. In one record, each forgets the candidates whose digest
- *       is still the confirmed one, and takes the round's fence as its purged fence.
+ *   <li>When all have promised, the owners are told to purge. In one log entry, each forgets the candidates whose
+ *       digest is still the confirmed one, and takes the round's fence as its purged fence.
  * </ol>
  *
  * <h2>What nodes refuse</h2>
@@ -71,7 +71,7 @@
  * <p>No owner purges before all members have promised. So a node that hears of a purged fence above its own promise has
  * lost data: its disk is new, or was put back. It sets aside what it holds, and all other owners fill it again before
  * it counts. It must not promise before it hears of the purge. So the request for a promise names the highest purged
- * fence, and an owner promises only in the run in which it confirmed.
+ * fence, and an owner promises only in the boot in which it confirmed.
  *
  * <h2>What the model leaves out</h2>
  *

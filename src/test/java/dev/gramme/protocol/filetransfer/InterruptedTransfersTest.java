@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class InterruptedCopiesTest {
+class InterruptedTransfersTest {
     private static final NodeId SOURCE = FiveNodes.OWNERS.getFirst();
     private static final PurgeFence PURGE = PurgeFence.of(9);
 
