@@ -90,7 +90,7 @@ class EvictedWritesTest {
     }
 
     @Test
-    void a_new_owner_merges_all_remaining_copies() {
+    void a_new_owner_merges_all_remaining_replicas() {
         check(new EvictionMutants.CopiesOneSource(), run -> {
             run.writeWithPartnerAndCutOff();
             run.evict();
