@@ -4,7 +4,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
-/** What a restore did with a backup's access keys, by their names. */
+/** The outcome of a restore for a backup's access keys, by their names. */
 @RegisterForReflection
 @Schema
 public record RestoredKeys(

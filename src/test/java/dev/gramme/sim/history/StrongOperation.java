@@ -55,7 +55,7 @@ public final class StrongOperation {
         }
     }
 
-    /** What became of the values that a write asked for, if its first attempt acted before any retry. */
+    /** The outcome for the values that a write asked for, if its first attempt acted before any retry. */
     public enum FirstResult {
         RETURNED,
         LOST,
