@@ -16,11 +16,15 @@ final class AwaitedWrites {
     private final Set<WriteId> writeIds = new HashSet<>();
     private boolean hasFailed;
 
-    /** @param waiter is told when one of them has ended, and calls {@link #ended} */
+    /**
+     * @param waiter is told when one of them has ended. All exchanges of a loop share it, so it passes the writes of
+     *     the others to {@link #ended} too
+     */
     AwaitedWrites(WriteWaiter waiter) {
         this.waiter = waiter;
     }
 
+    /** A merge that changes nothing names the earlier write that it relies on, so the same id may come again. */
     void add(List<WriteId> pendingWrites, Effects out) {
         for (WriteId writeId : pendingWrites) {
             if (writeIds.add(writeId)) {

@@ -114,6 +114,7 @@ final class DifferenceSearch {
         }
         boolean isUseful = treeDiff.compare(reply.hashes(), merkleTrees, partition);
         if (treeDiff.isOver()) {
+            // Whole leaves bring the keys of all buckets, so an exchange for one bucket compares keys instead.
             boolean isWhole = fetchesLeaves && bucket == null;
             leaves.addAll(isWhole ? missingLeaves.take(treeDiff.leaves(), partition, merkleTrees) : treeDiff.leaves());
         }
@@ -134,6 +135,8 @@ final class DifferenceSearch {
         return () -> {
             List<Message.Leaf> own = new ArrayList<>();
             int keys = 0;
+            // This node may hold far more keys in these leaves than the peer. To bound the memory, stop early: the next
+            // question asks about the remaining leaves again.
             for (int i = 0; i < wanted.size() && keys < 2 * KEYS_PER_MESSAGE; i++) {
                 own.add(merkleTrees.keys(partition, wanted.get(i), i == 0 ? afterInFirst : null, KEYS_PER_MESSAGE));
                 keys += own.getLast().entries().size();
@@ -156,7 +159,8 @@ final class DifferenceSearch {
     /**
      * Fetches the next leaves whole although they are not empty here. While a node that has lost its data fetches it
      * again, clients write a few keys into every leaf, and a scan costs the peer far less than a read for each key. The
-     * leaves stay in {@link #leaves} and are compared afterwards, to find what the peer lacks.
+     * leaves stay in {@link #leaves} and are compared afterwards, to find what the peer lacks. A leaf that is partly
+     * compared is skipped, and none is fetched whole twice.
      */
     private void copyNextLeaves() {
         List<Integer> next = leaves.stream()
@@ -178,6 +182,8 @@ final class DifferenceSearch {
         boolean isUseful = false;
         for (int i = 0; i < own.size(); i++) {
             Message.Leaf theirs = reply.leaves().get(i);
+            // An empty list that is not complete says nothing about the leaf. Comparing it would take all of this
+            // node's keys there for missing at the peer.
             boolean isNothing = theirs.entries().isEmpty() && !theirs.complete();
             if (isNothing || fetches.remaining() >= KEYS_PER_MESSAGE) {
                 return isUseful;
@@ -185,7 +191,9 @@ final class DifferenceSearch {
             LeafComparison comparison = LeafComparison.of(own.get(i), theirs);
             compared += comparison.compared();
             comparison.differing().stream().filter(d -> isIncluded(d.key())).forEach(fetches::add);
-            comparison.missingThere().stream().filter(this::isIncluded).forEach(key -> repairWrites.add(key, 0));
+            comparison.missingThere().stream()
+                    .filter(this::isIncluded)
+                    .forEach(key -> repairWrites.add(key, /* peerDigest= */ 0));
             isUseful = true;
             after = comparison.until();
             if (after != null) {

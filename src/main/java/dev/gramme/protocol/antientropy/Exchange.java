@@ -245,6 +245,8 @@ public final class Exchange {
     }
 
     private ExchangeStatus statusAtEndOfSearch() {
+        // The search has reached its end, but the writes that the peer needs were dropped, so the replicas still
+        // differ.
         if (repairWrites.isPeerFull()) {
             return ExchangeStatus.FULL;
         }
@@ -253,6 +255,7 @@ public final class Exchange {
     }
 
     private @Nullable RepairRequest nextRequest(EventContext event) {
+        // The flag makes the peer throttle its answer as a recovery, which has a higher minimum rate.
         long id = event.out().nextId(RequestOrigin.BACKGROUND) | (isRebuild() ? RepairRequest.OF_REBUILD : 0);
         if (fetches.remaining() == 0) {
             return search.nextRequest(id, ring, event);
@@ -279,6 +282,8 @@ public final class Exchange {
         } else if (repairWrites.knows(id)) {
             repairWrites.timedOut(id);
             if (!repairWrites.isWaiting()) {
+                // The batch is over. If the peer has answered any of its writes, it is only slow, so this does not
+                // count as a failed attempt.
                 stepFinished(repairWrites.isAnswering(), event);
             }
         } else {

@@ -51,7 +51,7 @@ public final class ExchangeInitiator {
     private final BackgroundBudget recoveryBudget;
     private final List<Exchange> active = new ArrayList<>();
 
-    /** When the last exchange of each pair began that brought all that the peer held. */
+    /** When the last exchange of each pair began that brought all that the peer held; for {@link #catchUpWith}. */
     private final Map<PartitionPeer, Long> caughtUpNanos = new HashMap<>();
     /** The file transfers for rebuilds. Each takes the place of an exchange. */
     private int transfersInProgress;
@@ -166,7 +166,10 @@ public final class ExchangeInitiator {
         beginDue(event);
     }
 
-    /** Begins the exchanges that rebuild incomplete partitions. They come before all others. */
+    /**
+     * Begins the exchanges that rebuild incomplete partitions. They come before all others. A pair may be postponed
+     * without taking up room, so the number of tries is limited too.
+     */
     private void beginRebuilds(EventContext event) {
         for (int i = 0; i < limits.atOnce() && hasRoom(); i++) {
             PartitionPeer next = partitionRebuild.next(this::isBeingCompared, event);
@@ -292,6 +295,7 @@ public final class ExchangeInitiator {
         } else if (!now.isReadable(partitionPeer.peer())) {
             exchange.end(ExchangeStatus.SILENT);
         } else if (fileTransfers.isCopying(partitionPeer.partition())) {
+            // The partition is arriving as a file, and an exchange would fetch the same keys one by one.
             exchange.end(ExchangeStatus.BUSY);
         }
         if (!isActive(partitionPeer)) {
@@ -339,6 +343,8 @@ public final class ExchangeInitiator {
             caughtUpNanos.put(exchange.partitionPeer, exchange.beganNanos);
         }
         ExchangeSchedule.Request requested = exchange.requested;
+        // The schedule repeats regular exchanges by itself, but a request would be lost although the obstacle, usually
+        // a tree that is being built, is brief.
         if (requested != null && report.status() == ExchangeStatus.BUSY) {
             schedule.peerIsBusy(requested, event.nanos());
         }

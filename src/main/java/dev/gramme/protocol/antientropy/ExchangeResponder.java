@@ -184,10 +184,12 @@ public final class ExchangeResponder {
 
     private static Message refused(RepairRequest request, ReplicaStatus status) {
         return switch (request) {
-            case RepairRequest.TreeNodes m -> new TreeReply.TreeHashes(m.id(), status, false, List.of());
+            case RepairRequest.TreeNodes m ->
+                new TreeReply.TreeHashes(m.id(), status, /* unchanged= */ false, List.of());
             case RepairRequest.LeafKeys m -> new TreeReply.LeafDigests(m.id(), status, List.of());
-            case RepairRequest.RepairStates m -> new Message.StatesPage(m.id(), status, List.of(), false);
-            case RepairRequest.LeafStates m -> new Message.StatesPage(m.id(), status, List.of(), false);
+            case RepairRequest.RepairStates m ->
+                new Message.StatesPage(m.id(), status, List.of(), /* complete= */ false);
+            case RepairRequest.LeafStates m -> new Message.StatesPage(m.id(), status, List.of(), /* complete= */ false);
         };
     }
 
@@ -195,10 +197,13 @@ public final class ExchangeResponder {
         // INCOMPLETE tells the peer that this node is going to fetch the differences itself, in its own rebuild.
         ReplicaStatus status =
                 exchangeInitiator.willFetch(m.partition(), from) ? ReplicaStatus.INCOMPLETE : ReplicaStatus.OK;
+        // The roots are equal, so nobody has anything to fetch, and the status is OK even during a rebuild.
         if (m.level() == 0 && m.knownRoot() == merkleTrees.root(m.partition())) {
-            return new TreeReply.TreeHashes(m.id(), ReplicaStatus.OK, true, List.of(), purgedFence);
+            return new TreeReply.TreeHashes(m.id(), ReplicaStatus.OK, /* unchanged= */ true, List.of(), purgedFence);
         }
         List<Long> hashes = new ArrayList<>();
+        // Leaves have no children, and a valid request names no more nodes than this. The peer rejects an answer with
+        // too few hashes.
         int nodes = m.level() < MerkleTree.LEAF_LEVEL ? Math.min(m.nodes().size(), TreeDiff.NODES_PER_MESSAGE) : 0;
         for (int node : m.nodes().subList(0, nodes)) {
             if (node < TreeDiff.nodesAt(m.level())) {
@@ -207,7 +212,7 @@ public final class ExchangeResponder {
                 }
             }
         }
-        return new TreeReply.TreeHashes(m.id(), status, false, hashes, purgedFence);
+        return new TreeReply.TreeHashes(m.id(), status, /* unchanged= */ false, hashes, purgedFence);
     }
 
     private Message digests(RepairRequest.LeafKeys m) {
@@ -220,6 +225,7 @@ public final class ExchangeResponder {
             }
             Message.Leaf page = merkleTrees.keys(m.partition(), leaf, after, left);
             leaves.add(page);
+            // The peer can continue only in one leaf, so a leaf that is cut short ends the answer.
             left = page.complete() ? left - page.entries().size() : 0;
             after = null;
         }

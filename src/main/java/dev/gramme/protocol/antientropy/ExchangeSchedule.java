@@ -41,7 +41,12 @@ final class ExchangeSchedule {
     /** How often a requested exchange is tried again while the peer builds its tree. */
     static final int MAX_TRIES = 400;
 
-    /** An exchange that an operator or an index check has asked for, outside the schedule. */
+    /**
+     * An exchange that an operator or an index check has asked for, outside the schedule.
+     *
+     * @param bucket the only bucket to repair; null for all
+     * @param tries how often it has ended as BUSY, usually because a tree was not built yet
+     */
     record Request(PartitionPeer partitionPeer, @Nullable String bucket, int tries) {}
 
     private final class Entry {
@@ -170,7 +175,10 @@ final class ExchangeSchedule {
         return (sites.isNear(partitionPeer.peer()) ? 0 : span) + partitionPeer.spread(self, span);
     }
 
-    /** Requests an exchange for every pair of this loop's partitions, including those that the peer normally begins. */
+    /**
+     * Requests an exchange for every pair of this loop's partitions, including those that the peer normally begins.
+     * Peers in other sites come last, when little is left to cross the link. Earlier requests are dropped.
+     */
     void requestAll(@Nullable String bucket, Topology topology) {
         requested.clear();
         waitingForTrees.clear();
@@ -178,7 +186,8 @@ final class ExchangeSchedule {
         for (int p : loopPartitions.among(topology.settled().partitions())) {
             for (NodeId peer : topology.settled().owners(p)) {
                 if (!peer.equals(self) && topology.settled().owns(self, p)) {
-                    (sites.isNear(peer) ? requested : far).add(new Request(new PartitionPeer(p, peer), bucket, 0));
+                    (sites.isNear(peer) ? requested : far)
+                            .add(new Request(new PartitionPeer(p, peer), bucket, /* tries= */ 0));
                 }
             }
         }
@@ -189,7 +198,7 @@ final class ExchangeSchedule {
     void request(PartitionPeer pair) {
         if (Stream.concat(requested.stream(), waitingForTrees.stream())
                 .noneMatch(waiting -> waiting.partitionPeer().equals(pair))) {
-            requested.add(new Request(pair, null, 0));
+            requested.add(new Request(pair, /* bucket= */ null, /* tries= */ 0));
         }
     }
 
@@ -260,6 +269,7 @@ final class ExchangeSchedule {
      */
     void ended(PartitionPeer partitionPeer, ExchangeStatus exchangeStatus, boolean receivedAll, long nowNanos) {
         Entry entry = entries.get(partitionPeer);
+        // The pair has no regular exchanges here: the peer begins them, or the ring has changed.
         if (entry == null) {
             return;
         }
@@ -269,6 +279,7 @@ final class ExchangeSchedule {
             reschedule(partitionPeer, now + intervalNanos);
         } else {
             long pauseNanos = entry.backoff.nextMillis() * EventContext.NANOS_PER_MILLI;
+            // All pairs of a peer tend to fail together. The offset keeps their retries apart.
             reschedule(partitionPeer, now + pauseNanos + partitionPeer.spread(self, pauseNanos / 2));
         }
     }

@@ -47,7 +47,7 @@ record LeafComparison(
             if (own != null && order < 0) {
                 missingThere.add(own.key());
             } else if (other != null && order > 0) {
-                differing.add(new Differing(other.key(), other.digest(), 0));
+                differing.add(new Differing(other.key(), other.digest(), /* ours= */ 0));
             } else if (own != null && other != null && own.digest() != other.digest()) {
                 differing.add(new Differing(other.key(), other.digest(), own.digest()));
             }

@@ -70,23 +70,24 @@ public final class LeafScan {
         for (Message.LeafRange range : leaves) {
             Key first = begin(partition, range.first(), partitions);
             Key until = range.last() + 1 >= MerkleTree.LEAVES ? null : begin(partition, range.last() + 1, partitions);
+            // A request for a later page may name the same ranges again. The earlier pages have covered this one.
             if (after != null && until != null && after.compareTo(until) >= 0) {
                 continue;
             }
             if (left <= 0) {
-                return new OwnedStates.Page(entries, false);
+                return new OwnedStates.Page(entries, /* complete= */ false);
             }
             OwnedStates.Page page =
                     source.page(after != null && after.compareTo(first) > 0 ? after : first, until, left);
             entries.addAll(page.entries());
             if (!page.complete()) {
-                return new OwnedStates.Page(entries, false);
+                return new OwnedStates.Page(entries, /* complete= */ false);
             }
             for (Message.KeyState entry : page.entries()) {
                 left -= Math.max(BackgroundBudget.KEY_COST_BYTES, StateCodec.sizeHint(entry.state()));
             }
         }
-        return new OwnedStates.Page(entries, true);
+        return new OwnedStates.Page(entries, /* complete= */ true);
     }
 
     private static Key begin(int partition, int leaf, int partitions) {

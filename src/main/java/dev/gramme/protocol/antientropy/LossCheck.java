@@ -160,8 +160,9 @@ public final class LossCheck {
      */
     private void clearMarkerOfNonOwner(Topology topology) {
         for (int partition : loopPartitions.among(topology.settled().partitions())) {
+            // With version 0 this node knows no ring yet, and may well own the partition.
             if (partitions.isLost(partition) && topology.settled().version() > 0 && !topology.owns(self, partition)) {
-                tryToMark(partition, IncompletePartitions.NONE, false);
+                tryToMark(partition, IncompletePartitions.NONE, /* isDamaged= */ false);
                 return;
             }
         }
@@ -182,7 +183,11 @@ public final class LossCheck {
         private final long askAgainNanos;
         private final List<ReplicaStatus> answers = new ArrayList<>();
         private int awaited;
+
+        /** Whether an owner is down, has not answered or has refused. Its replica may be the intact one. */
         private boolean isAnySilent;
+
+        /** Whether the marker could not be written. {@link #tick} drops the inquiry, so that a new one begins. */
         private boolean hasFailed;
 
         Inquiry(int partition, EventContext event) {
@@ -207,11 +212,13 @@ public final class LossCheck {
             }
         }
 
+        /** After another loss or with other owners, the answers no longer describe this replica's sources. */
         boolean isOutdated(EventContext event) {
             return loss != partitions.lossOf(partition)
                     || epoch != event.cluster().view().topology().epoch();
         }
 
+        /** One intact replica settles the question. Any other result needs the answers of all owners. */
         boolean isConclusive() {
             return !hasFailed && (answers.contains(ReplicaStatus.OK) || (awaited == 0 && !isAnySilent));
         }

@@ -75,7 +75,7 @@ public final class MerkleTree {
         stale.set(0, LEAF_PARENTS);
     }
 
-    /** Creates empty trees whose leaves lie in one array. */
+    /** Creates empty trees whose leaves lie in one array. The garbage collector does not copy such a large one. */
     public static List<MerkleTree> inOneArray(int count) {
         long[] leaves = new long[count * LEAVES];
         return IntStream.range(0, count)
@@ -108,6 +108,7 @@ public final class MerkleTree {
     public static long firstTokenHigh(int partition, int leaf, int partitions) {
         BigInteger place = BigInteger.valueOf((long) partition * LEAVES + leaf).shiftLeft(Long.SIZE - LEAF_BITS);
         BigInteger share = BigInteger.valueOf(partitions);
+        // The inverse of leafOf. It rounds up, because a token that is rounded down still lies in the leaf before.
         return place.add(share).subtract(BigInteger.ONE).divide(share).longValue();
     }
 
@@ -186,6 +187,8 @@ public final class MerkleTree {
             hash = mix(hash ^ hashes[i]);
             any |= hashes[i];
         }
+        // 0 is reserved for an empty subtree, so that a new tree is valid without any hashing, and callers can tell an
+        // empty partition by its root.
         if (any == 0) {
             return 0;
         }

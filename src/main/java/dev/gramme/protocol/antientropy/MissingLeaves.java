@@ -103,6 +103,7 @@ final class MissingLeaves {
             return false;
         }
         after = page.entries().getLast().key();
+        // The page ends in this leaf, which may have further keys. Only the ranges before it are finished.
         int leaf = MerkleTree.leafOf(after.token(), partitions);
         while (!ranges.isEmpty() && ranges.element().last() < leaf) {
             ranges.remove();

@@ -66,7 +66,9 @@ final class PartitionRebuild {
         /** The hash of the settled ring. */
         final long ring;
 
+        /** The topology's epoch. If all data is declared incomplete under a later one, this rebuild does not count. */
         final long epoch;
+
         final Set<NodeId> comparedWith = new HashSet<>();
         final Set<NodeId> askedForFileTransfer = new HashSet<>();
         final Map<NodeId, Backoff> backoffs = new HashMap<>();
@@ -232,14 +234,15 @@ final class PartitionRebuild {
     }
 
     /**
-     * Whether to try a file transfer of the partition from this peer: once for each, and never after one is
-     * installed.
+     * Whether to try a file transfer of the partition from this peer. Each peer gets one try, so that the exchange
+     * follows a failure. Once a file is installed, little is missing, and no other one is fetched.
      */
     boolean takeFileTransferAttempt(PartitionPeer pair, Topology topology) {
         return rebuild(pair.partition(), topology).askedForFileTransfer.add(pair.peer());
     }
 
     void fileTransferEnded(int partition, boolean isInstalled, Topology topology) {
+        // Look at this partition first, so that it is finished before another one is begun.
         next = partition;
         if (isInstalled) {
             rebuild(partition, topology)
@@ -292,6 +295,8 @@ final class PartitionRebuild {
             boolean receivedAll,
             Topology topology,
             long nowNanos) {
+        // The exchange was no part of a rebuild, or the partition has lost data again since it began, perhaps the very
+        // data that it brought.
         if (loss == IncompletePartitions.NONE || loss != incompletePartitions.lossOf(partitionPeer.partition())) {
             return;
         }
@@ -300,6 +305,7 @@ final class PartitionRebuild {
             rebuild.backoffs.remove(partitionPeer.peer());
             if (coveredAllBuckets) {
                 rebuild.comparedWith.add(partitionPeer.peer());
+                // Go on with this partition's next owner, so that it is complete before another one is begun.
                 next = partitionPeer.partition();
             }
         } else if (exchangeStatus == ExchangeStatus.BUSY) {

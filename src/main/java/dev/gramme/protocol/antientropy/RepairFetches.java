@@ -116,8 +116,8 @@ final class RepairFetches {
     }
 
     /**
-     * Notes a merged page that answers a request for {@code asked}. Keys that a complete page omits are not requested
-     * again.
+     * Notes a merged page that answers a request for {@code asked}. If a complete page omits a key, the peer no longer
+     * has it, so it is not requested again.
      *
      * @return false if the page brought no progress, so that the request must be repeated
      */
@@ -150,6 +150,7 @@ final class RepairFetches {
             if (state == null) {
                 return false;
             }
+            // The comparison of the leaves uses 0 for a key that is absent.
             long digest = state.isEmpty() ? 0 : StateDigest.of(state);
             if (digest != differing.ours()) {
                 repairedKeys++;

@@ -43,7 +43,7 @@ final class RepairWrites {
     private final Requester requester;
     private final PolledLoad load = new PolledLoad(BackgroundWork.EXCHANGES);
 
-    /** Whether the peer has answered any write of the last batch. */
+    /** Whether the peer has answered any write of the last batch. If so, timeouts of the others are forgiven. */
     private boolean isAnswering;
 
     /**
@@ -120,6 +120,7 @@ final class RepairWrites {
             if (state == null) {
                 return false;
             }
+            // The key may have been purged since the comparison, or have got the very state that the peer has.
             if (!state.isEmpty() && StateDigest.of(state) != write.peerDigest()) {
                 long id = event.out().nextId(RequestOrigin.BACKGROUND);
                 sent.put(id, write);

@@ -78,6 +78,8 @@ public final class TreeBuildQueue {
         for (int built = 0; built < EMPTY_TREES_PER_TICK; built++) {
             ofRebuilds.and(partitions);
             int partition = (ofRebuilds.isEmpty() ? partitions : ofRebuilds).nextSetBit(0);
+            // A rebuild waits for this tree, or a ring change that replaces a removed member may. Replicas are missing
+            // until then, so the build gets the higher minimum rate.
             boolean isRecovery =
                     !ofRebuilds.isEmpty() || event.cluster().view().topology().restoresReplicas();
             BackgroundBudget budget = isRecovery ? recoveryBudget : backgroundBudget;

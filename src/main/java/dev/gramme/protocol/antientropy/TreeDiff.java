@@ -76,6 +76,8 @@ final class TreeDiff {
         }
         compared += batch.size();
         if (compared == nodes.size()) {
+            // No child differs, as when a write has made the trees equal during the descent. The search then ends
+            // without leaves.
             level = nextLevel.isEmpty() ? MerkleTree.LEAF_LEVEL : level + 1;
             nodes = nextLevel;
             nextLevel = new ArrayList<>();

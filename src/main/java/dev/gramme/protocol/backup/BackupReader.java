@@ -117,6 +117,7 @@ public final class BackupReader {
         ClusterState clusterState = context.cluster();
         Ring ring = clusterState.view().topology().settled();
         int partition = asked.partition();
+        // Any member may keep hints of the partition, but only owners are asked for the rest.
         boolean isOfOwner = asked.section() != BackupSection.HINTS;
         if (partition < 0 || partition >= ring.partitions() || (isOfOwner && !clusterState.owns(self, partition))) {
             then.accept(BackupReply.refused(ReplicaStatus.NOT_OWNER), context);
@@ -149,6 +150,7 @@ public final class BackupReader {
                         startOver);
             }
             case HINTS -> {
+                // Hints may be older than the current fence. They are only known not to be older than the promised one.
                 PurgeFence fence = clusterState.purgeFences().promisedFence(partition);
                 HintScan scan =
                         new HintScan(hints, partition, key -> store.read(partition, key), ring.owns(self, partition));
@@ -181,6 +183,8 @@ public final class BackupReader {
 
     private BackupReply answer(int partition, BackupPage page, PurgeFence fence, EventContext context) {
         ClusterView view = context.cluster().view();
+        // A backup of all members may claim the fence of its date, because it has every earlier tombstone. That fails
+        // if a tombstone may be elsewhere: at a joining, evicted or former member. Then no date is given.
         boolean onlyMembersHoldData = view.topology().target() == null
                 && view.topology().evicted() == null
                 && !purge.mayNonMembersKeepHints(partition, view);
@@ -194,13 +198,14 @@ public final class BackupReader {
                 fence,
                 purgedFence,
                 dated,
-                null,
+                /* root= */ null,
                 List.of());
     }
 
     private BackupReply tree(BackupRequest asked, EventContext context) {
         int partition = asked.partition();
         PurgeFence fence = context.cluster().purgeFences().fence(partition);
+        // One step may not finish the tree. The answer then has no root, which means "not known yet".
         if (!merkleTrees.isReady(partition)) {
             merkleTrees.build(partition);
         }
@@ -208,7 +213,7 @@ public final class BackupReader {
         List<Long> leaves = isReady && asked.section() == BackupSection.LEAVES
                 ? Arrays.stream(merkleTrees.leaves(partition)).boxed().toList()
                 : List.of();
-        return complete(partition, new BackupPage(false, List.of(), true), fence, context)
+        return complete(partition, new BackupPage(/* states= */ false, List.of(), /* complete= */ true), fence, context)
                 .with(isReady ? merkleTrees.root(partition) : null, leaves);
     }
 

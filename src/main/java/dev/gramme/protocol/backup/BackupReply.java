@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
  *     asked for; STORAGE_BROKEN if it can't read its store; INCOMPLETE if it may have lost some of the partition, and
  *     DAMAGED if it certainly has. Without OK the page is empty
  * @param fence the fence under which the page was read; a restore compares it with those of later purges
- * @param purgedFence the fence of the last purge that the node has carried out; 0 if there was none
+ * @param purgedFence the fence of the last purge that the node has carried out; NONE if there was none
  * @param dated a fence made from the present time ({@link dev.gramme.model.version.PurgeFence#ofBackup}), which is
- *     valid for a backup that has read all members. 0 while the ring changes, or while there are nodes outside the ring
- *     that may hold what no member does
+ *     valid for a backup that has read all members. NONE while the ring changes, or while there are nodes outside the
+ *     ring that may hold what no member does
  * @param root of the partition's Merkle tree, for {@link BackupSection#ROOT} and {@link BackupSection#LEAVES}; null if
  *     it is not known at the moment
  * @param leaves of that tree, for {@link BackupSection#LEAVES}; empty if they are not known at the moment
@@ -44,11 +44,11 @@ public record BackupReply(
         return new BackupReply(
                 status,
                 ReplicaCondition.UNCHECKED,
-                new BackupPage(false, List.of(), false),
+                new BackupPage(/* states= */ false, List.of(), /* complete= */ false),
                 PurgeFence.NONE,
                 PurgeFence.NONE,
                 PurgeFence.NONE,
-                null,
+                /* root= */ null,
                 List.of());
     }
 }

@@ -22,10 +22,10 @@ final class BackupScan {
                 switch (kind) {
                     case ALL -> ofLeaves(store, asked, partitions, mostBytes);
                     case PLAIN ->
-                        store.scanPlain(partition, asked.after(), mostBytes).withDigests(true);
+                        store.scanPlain(partition, asked.after(), mostBytes).withDigests(/* withStates= */ true);
                     case RECORDS ->
                         store.scanRecords(partition, partitions, asked.after(), mostBytes)
-                                .withDigests(true);
+                                .withDigests(/* withStates= */ true);
                 };
         };
         return new BackupPage(asked.section() != BackupSection.DIGESTS, page.entries(), page.complete());
@@ -36,7 +36,7 @@ final class BackupScan {
         LeafScan.Source stored = (after, until, maxBytes) -> asked.section() == BackupSection.DIGESTS
                 ? store.scanDigests(partition, after, until, maxBytes)
                 : store.scan(partition, after, until, maxBytes, ReplicaStore.LEAST_ENTRY_BYTES)
-                        .withDigests(true);
+                        .withDigests(/* withStates= */ true);
         return asked.leaves().isEmpty()
                 ? stored.page(asked.after(), null, mostBytes)
                 : LeafScan.page(partition, partitions, asked.leaves(), asked.after(), mostBytes, stored);
@@ -48,6 +48,8 @@ final class BackupScan {
         Key after = asked.after();
         int left = mostBytes;
         for (long token : tokens.highs()) {
+            // Each request names all tokens again. Those before the last key of the previous page are done, and that
+            // key's own token may have more keys, because the records of a key share it.
             int order = after == null
                     ? 1
                     : Long.compareUnsigned(token, after.token().high());
@@ -55,20 +57,20 @@ final class BackupScan {
                 continue;
             }
             if (left <= 0) {
-                return new OwnedStates.Page(found, false);
+                return new OwnedStates.Page(found, /* complete= */ false);
             }
             Key from = order == 0 ? after : Key.positionBefore(token);
             // Tokens are unsigned, so -1 is the highest one, and its keys reach to the end of the ring.
             Key until = token == -1 ? null : Key.positionBefore(token + 1);
             ReplicaStore.Page page = store.scan(asked.partition(), from, until, left, ReplicaStore.LEAST_ENTRY_BYTES);
-            found.addAll(page.withDigests(true).entries());
+            found.addAll(page.withDigests(/* withStates= */ true).entries());
             if (!page.complete()) {
-                return new OwnedStates.Page(found, false);
+                return new OwnedStates.Page(found, /* complete= */ false);
             }
             for (ReplicaStore.Entry entry : page.entries()) {
                 left -= Math.max(ReplicaStore.LEAST_ENTRY_BYTES, StateCodec.sizeHint(entry.state()));
             }
         }
-        return new OwnedStates.Page(found, true);
+        return new OwnedStates.Page(found, /* complete= */ true);
     }
 }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a node's hints of one partition for a backup. The pages follow {@link Key#compareEncoded}, in which hints are
- * stored, and each key comes once, with its hints for all owners merged.
+ * stored, and each key comes once, with its hints for all owners merged. An empty hint is a <em>pointer</em>: it stands
+ * for the state that this node has stored for the key, so that an owner need not store that twice.
  *
  * @param ownStates resolves the hints that only point to this node's own state of their key
  * @param isOwner whether the backup reads those states anyway, so that such pointers can be left out
@@ -49,12 +50,13 @@ public record HintScan(Hints hints, int partition, Function<Key, VersionSet> own
                     found.add(new Message.KeyState(key, StateDigest.of(state), state));
                     bytes += key.sizeBytes() + StateCodec.sizeHint(state);
                     if (isLast || bytes >= mostBytes) {
-                        return new BackupPage(true, found, keys(owners, key).isEmpty());
+                        return new BackupPage(
+                                /* states= */ true, found, keys(owners, key).isEmpty());
                     }
                 }
             }
         }
-        return new BackupPage(true, found, true);
+        return new BackupPage(/* states= */ true, found, /* complete= */ true);
     }
 
     private List<Key> keys(Set<NodeId> owners, @Nullable Key after) {

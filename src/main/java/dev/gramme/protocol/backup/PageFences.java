@@ -13,7 +13,7 @@ import dev.gramme.model.version.PurgeFence;
  *     had ({@link PurgeFence#ofBackup})
  */
 public record PageFences(PurgeFence fence, PurgeFence purgedFence, PurgeFence dateFence) {
-    /** The fences of no pages at all. */
+    /** The fences of no pages at all. Each is the neutral element for its part of {@link #with}. */
     public static final PageFences NONE = new PageFences(PurgeFence.HIGHEST, PurgeFence.NONE, PurgeFence.HIGHEST);
 
     public PageFences with(PageFences other) {
@@ -32,7 +32,9 @@ public record PageFences(PurgeFence fence, PurgeFence purgedFence, PurgeFence da
     }
 
     /**
-     * Returns the fence of a backup made of these pages.
+     * Returns the fence of a backup made of these pages. A partition without recent purges has an old fence, so the
+     * very next purge would make its backup unusable. The date's fence avoids that, but is valid only if the backup
+     * can't have missed a tombstone.
      *
      * @param complete whether all members delivered all they had
      */

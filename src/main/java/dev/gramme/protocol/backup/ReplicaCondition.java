@@ -50,7 +50,11 @@ public enum ReplicaCondition {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @param text empty from a version before 0.7, which does not tell */
+    /**
+     * A name that this version does not know counts as the worst condition.
+     *
+     * @param text empty from a version before 0.7, which does not tell. Its replica counts as intact
+     */
     public static ReplicaCondition parse(String text) {
         return Stream.of(values())
                 .filter(each -> each.text().equals(text))

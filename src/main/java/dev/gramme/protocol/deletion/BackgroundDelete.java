@@ -61,7 +61,8 @@ public record BackgroundDelete(
     /**
      * Whether this status takes precedence over another status of the same delete. The first rule that tells them apart
      * decides: cancelled wins, then the earlier beginning, then being over, the higher revision, and the higher node
-     * id.
+     * id. A cancellation comes first because the client was told that the delete has stopped. The node id only makes
+     * all nodes choose the same status.
      */
     boolean overrides(BackgroundDelete other) {
         if ((state == State.CANCELLED) != (other.state == State.CANCELLED)) {

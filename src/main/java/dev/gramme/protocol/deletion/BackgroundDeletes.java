@@ -42,7 +42,7 @@ public final class BackgroundDeletes {
     /** A running delete of another node. Its status has had this revision since then. */
     private record Watched(long revision, long sinceNanos) {}
 
-    /** The ids of the deletes whose first statuses this node is writing. */
+    /** The ids of the deletes whose first statuses this node is writing. They count against {@link #MAX_RUNNING}. */
     private final Set<String> beginning = new TreeSet<>();
 
     private final NodeId self;
@@ -132,7 +132,7 @@ public final class BackgroundDeletes {
             } else if (running >= MAX_RUNNING) {
                 String detail = running + " background deletes are running, which is the limit:"
                         + " wait until one is done, or cancel one";
-                then.accept(new DeleteAnswer.Failed(Failure.OVERLOADED, detail, false));
+                then.accept(new DeleteAnswer.Failed(Failure.OVERLOADED, detail, /* isMaybeDone= */ false));
             } else {
                 beginning.add(id);
                 beginUnlessOver(id, range, r, forgotten(entries), then.andThen(answer -> beginning.remove(id)));
@@ -176,7 +176,9 @@ public final class BackgroundDeletes {
         return isSame
                 ? new DeleteAnswer.Found(known)
                 : new DeleteAnswer.Failed(
-                        Failure.IDEMPOTENCY_KEY_REUSED, "the idempotency key was used for another delete", false);
+                        Failure.IDEMPOTENCY_KEY_REUSED,
+                        "the idempotency key was used for another delete",
+                        /* isMaybeDone= */ false);
     }
 
     /** Returns the oldest deletes that are over, so that the new one can take their place. */
@@ -207,17 +209,20 @@ public final class BackgroundDeletes {
 
     private void begin(
             String id, KeyRange range, int r, List<DeleteJobStore.Entry> replaced, Consumer<DeleteAnswer> then) {
-        client.list(new ListCommand.Dots(0), (outcome, now) -> {
+        client.list(new ListCommand.Dots(/* partition= */ 0), (outcome, now) -> {
             switch (outcome) {
+                // The cutoff's time decides for the versions of unknown actors. A clock that is far ahead would make
+                // the delete remove later writes, so the members must have confirmed this one.
                 case ListOutcome.Dots dots
                 when !now.isConfirmed() ->
-                    then.accept(new DeleteAnswer.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED, false));
+                    then.accept(
+                            new DeleteAnswer.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED, /* isMaybeDone= */ false));
                 case ListOutcome.Dots dots -> {
                     DeleteCutoff began = new DeleteCutoff(dots.last(), now.wallMillis());
                     save(BackgroundDelete.begun(id, began, r, self, range, partitions), replaced, then);
                 }
                 case ListOutcome.Failed failed ->
-                    then.accept(new DeleteAnswer.Failed(failed.failure(), failed.detail(), false));
+                    then.accept(new DeleteAnswer.Failed(failed.failure(), failed.detail(), /* isMaybeDone= */ false));
                 case ListOutcome.Keys other -> throw new IllegalStateException("not the last dots: " + other);
                 case ListOutcome.Buckets other -> throw new IllegalStateException("not the last dots: " + other);
                 case ListOutcome.Survey other -> throw new IllegalStateException("not the last dots: " + other);
@@ -237,14 +242,15 @@ public final class BackgroundDeletes {
     private static DeleteAnswer answer(BackgroundDelete delete, PutOutcome outcome) {
         return switch (outcome) {
             case PutOutcome.Written written -> new DeleteAnswer.Found(delete);
-            case PutOutcome.Failed failed -> new DeleteAnswer.Failed(failed.failure(), failed.detail(), false);
+            case PutOutcome.Failed failed ->
+                new DeleteAnswer.Failed(failed.failure(), failed.detail(), /* isMaybeDone= */ false);
             case PutOutcome.Indeterminate unknown ->
-                new DeleteAnswer.Failed(Failure.UNAVAILABLE, unknown.detail(), true);
+                new DeleteAnswer.Failed(Failure.UNAVAILABLE, unknown.detail(), /* isMaybeDone= */ true);
         };
     }
 
     private static DeleteAnswer refused(GetOutcome.Failed failed) {
-        return new DeleteAnswer.Failed(failed.failure(), failed.detail(), false);
+        return new DeleteAnswer.Failed(failed.failure(), failed.detail(), /* isMaybeDone= */ false);
     }
 
     /** Reads the statuses for {@code action}, or tells {@code then} why they can't be read. */

@@ -34,6 +34,8 @@ public record DeleteCutoff(CausalContext lastDots, long wallMillis) {
         }
         boolean isLater = false;
         for (int i = 0; i < lastDots.size(); i++) {
+            // A node may have reported several actors. If any of them follows this one, this one was no longer in use
+            // at the cutoff, even if it follows another. So "later" is decided only after the loop.
             if (ActorLine.isLater(lastDots.actor(i), actor)) {
                 return true;
             }

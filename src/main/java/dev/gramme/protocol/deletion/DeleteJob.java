@@ -59,7 +59,10 @@ final class DeleteJob {
     private int inFlight;
     /** Why a delete of the current page has failed; empty if none has. */
     private String failure = "";
-    /** Whether deleting has started, which it does after the first successful save. */
+    /**
+     * Whether deleting has started, which it does after the first successful save. Until then the delete may turn out
+     * to be cancelled, or to run elsewhere.
+     */
     private boolean isDeleting;
 
     private boolean isStopped;
@@ -107,7 +110,8 @@ final class DeleteJob {
         // N may change during a delete, so the coordinator computes the R of each page.
         RequestOptions strict = RequestOptions.STRICT.withTimeoutMillis(settings.requestMillis());
         client.list(
-                new ListCommand.Keys(delete.partition(), delete.left(), Math.max(1, keys), true, strict), this::listed);
+                new ListCommand.Keys(delete.partition(), delete.left(), Math.max(1, keys), /* values= */ true, strict),
+                this::listed);
     }
 
     private void listed(ListOutcome outcome, Now now) {
@@ -154,6 +158,8 @@ final class DeleteJob {
         if (earlier.stream().allMatch(version -> version.content().tombstone())) {
             return null;
         }
+        // The key's whole context also covers versions that were replaced, and that a stale replica may still hold. But
+        // it would cover later siblings too, so if there are any, only the earlier ones are named.
         boolean isAll = earlier.size() == versions.siblings().size();
         CausalContext seen = isAll ? versions.context() : DeleteJobStore.contextOf(earlier);
         // Every node that repeats this delete computes the same idempotency key.
@@ -167,7 +173,7 @@ final class DeleteJob {
                         DeleteJobStore.latestTime(earlier),
                         Content.delete().withIdempotencyKey(idempotencyKey),
                         options)
-                .withRequestTime(HybridLogicalClock.firstOf(dateOfTombstones(now)), 0);
+                .withRequestTime(HybridLogicalClock.firstOf(dateOfTombstones(now)), /* expiresMillis= */ 0);
         // A change of a document must know what it replaces, so its delete carries the state that was read.
         boolean isDocument = found.replicaState().siblings().stream()
                 .anyMatch(version -> version.content().isOfDocument());

@@ -58,7 +58,7 @@ final class DeleteJobCodec {
         long deleted = in.varint("deleted keys");
         KeyRange left = ListCodec.readRange(in, format == FORMAT_OF_RECORDS);
         KeyRange range = left.hasRecords()
-                ? ListCodec.readRange(in, true)
+                ? ListCodec.readRange(in, /* hasRecords= */ true)
                 : new KeyRange(left.bucket(), left.prefix(), Bytes.EMPTY);
         BackgroundDelete delete = new BackgroundDelete(
                 id, began, r, state, node, revision, partition, range, left, deleted, in.text("problem"));

@@ -49,7 +49,10 @@ public final class FileSender {
         /** When the file is closed unless another request comes. */
         long idleNanos;
 
-        /** The size of the pieces so far; 0 after the last one. */
+        /**
+         * The size of the pieces so far, with which the receiver's timeout grows. 0 after the last one, so that the
+         * file is closed soon; it stays open at all because that piece may be lost and requested again.
+         */
         long sentBytes;
 
         Session(FileTransferStore.Outgoing file, int generation, PurgeFence fence) {
@@ -145,6 +148,7 @@ public final class FileSender {
         return !cluster.hasStrongBuckets() || cluster.view().understands(receiver, Formats.PRE_CONSENSUS_HISTORIES);
     }
 
+    /** Sizes are compared only for the first piece, so that writes meanwhile do not end a transfer that has begun. */
     private boolean isWorthwhile(FileRequest request) {
         int partition = request.partition();
         return !incompletePartitions.isIncomplete(partition)
@@ -181,6 +185,7 @@ public final class FileSender {
                 ? open(request.partition(), event)
                 : request.transferId();
         Session session = sessions.get(transferId);
+        // The file was closed after a long silence, or this node has restarted. The receiver starts over.
         if (session == null) {
             event.out().send(from, refusal(request, ReplicaStatus.OUTDATED, event));
             return;

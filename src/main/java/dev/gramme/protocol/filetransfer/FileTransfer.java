@@ -44,6 +44,8 @@ final class FileTransfer implements Requester {
 
     private static final int MIN_TIMEOUT_MILLIS = 2 * TIMEOUT_MILLIS;
     private static final int MAX_TIMEOUT_MILLIS = 300_000;
+
+    /** The timeout grows by a second for each 4 MB received. */
     private static final int BYTES_PER_TIMEOUT_MILLI = 4 << 10;
 
     private static final int FIRST_BACKOFF_MILLIS = 50;
@@ -135,7 +137,8 @@ final class FileTransfer implements Requester {
     /**
      * Whether to go on with the transfer. The ring must be unchanged, and this node an owner. In addition, either the
      * transfer can proceed now and has attempts left, or it has received a piece and last made progress less than
-     * {@link #timeoutMillis} ago.
+     * {@link #timeoutMillis} ago. So a transfer that has nothing to lose gives up at once, and one with pieces sits out
+     * a pause of the source or a full disk.
      */
     boolean isWanted(EventContext event) {
         ClusterView view = event.cluster().view();
@@ -269,6 +272,8 @@ final class FileTransfer implements Requester {
     /** @param isAtEnd whether the whole file has been checked; empty if it could not be read */
     private void checked(Optional<Boolean> isAtEnd, EventContext event) {
         timeoutAtNanos = event.nanosIn(timeoutMillis(receivedBytes));
+        // The file is unreadable, or this node has learned of a purge since the last piece, so that the file could
+        // bring deleted values back.
         if (isAtEnd.isEmpty() || fence.isOlderThan(event.cluster().purgeFences().minimumMergeFence(partition))) {
             startOver(event);
         } else if (isAtEnd.get() && isWanted(event) && receiver.isWritable()) {
@@ -294,7 +299,7 @@ final class FileTransfer implements Requester {
         FileTransferStore.Incoming next =
                 ++failedTransfers < ATTEMPTS ? receiver.fileTransfers().receive(partition) : null;
         if (next == null) {
-            end(0, event);
+            end(/* keys= */ 0, event);
             return;
         }
         file = next;
@@ -307,7 +312,7 @@ final class FileTransfer implements Requester {
     }
 
     private void giveUp(EventContext event) {
-        discard(at -> end(0, at), event);
+        discard(at -> end(/* keys= */ 0, at), event);
     }
 
     /** Deletes the partial file, which exists only once a piece has arrived, and then continues. */

@@ -53,7 +53,9 @@ final class ArrayEntries {
         Map<Element, EntryState> all = new LinkedHashMap<>();
         for (Version sibling : resolved.siblings()) {
             EntryState present = new EntryState(
-                    resolved.latestTime(), true, sibling.content().expiresMillis());
+                    resolved.latestTime(),
+                    /* isPresent= */ true,
+                    sibling.content().expiresMillis());
             elements(sibling.content(), index, any -> true)
                     .forEach(element -> all.merge(element, present, EntryState::orLonger));
         }
@@ -63,6 +65,8 @@ final class ArrayEntries {
                         + key.fullName().sizeBytes())
                 .sum();
         boolean overflows = all.size() > MAX_ENTRIES || bytes > MAX_BYTES;
+        // Counts the entries that one query would find together. If there are several, the value would be listed twice,
+        // so they are marked as UNSURE.
         Map<Bytes, Integer> alike = new HashMap<>();
         if (!overflows) {
             all.keySet().forEach(element -> alike.merge(inAnyNotation(element.field), 1, Integer::sum));
@@ -83,7 +87,10 @@ final class ArrayEntries {
         return number == null ? field.name() : OrderedNumbers.of(number);
     }
 
-    /** Returns the distinct elements that are wanted, but at most one more than {@link #MAX_ENTRIES}. */
+    /**
+     * Returns the distinct elements that are wanted, but at most one more than {@link #MAX_ENTRIES}, which is enough to
+     * show an overflow. A value without the index's second field has none.
+     */
     static List<Element> elements(Content content, Index index, Predicate<Field> isWanted) {
         Set<Field> elements = new LinkedHashSet<>();
         Map<String, Field> others = new HashMap<>();

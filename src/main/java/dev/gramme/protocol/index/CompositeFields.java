@@ -31,7 +31,7 @@ final class CompositeFields {
     }
 
     static Field first(List<Field> parts) {
-        return parts.size() == 1 ? parts.getFirst() : new Field(joined(parts, Field::name), false);
+        return parts.size() == 1 ? parts.getFirst() : new Field(joined(parts, Field::name), /* isNumber= */ false);
     }
 
     /** Returns bytes that sort by the first part, then by the second, and so on; null if a part is missing. */

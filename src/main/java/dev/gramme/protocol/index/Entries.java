@@ -74,6 +74,7 @@ public final class Entries {
      */
     static boolean isDropped(String hidden, ClusterState cluster) {
         String[] parts = hidden.split(HIDDEN, -1);
+        // "#BUCKET#INDEX#TIME" has four parts, the first of them empty. Other hidden buckets hold no index.
         return parts.length == 4 && cluster.bucket(parts[1]).hasDropped(parts[2], Long.parseLong(parts[3], TIME_RADIX));
     }
 
@@ -100,7 +101,9 @@ public final class Entries {
         for (Version sibling : resolved.siblings()) {
             Map<String, Field> fields = plain.isEmpty() ? Map.of() : JsonFields.of(sibling.content(), plain);
             EntryState present = new EntryState(
-                    resolved.latestTime(), true, sibling.content().expiresMillis());
+                    resolved.latestTime(),
+                    /* isPresent= */ true,
+                    sibling.content().expiresMillis());
             for (Index index : plain) {
                 Field first = CompositeFields.first(index, fields);
                 Bytes second = CompositeFields.second(index, fields);
@@ -126,6 +129,7 @@ public final class Entries {
         VersionSet resolved = DocumentState.resolve(state, cluster.policy(key));
         Map<Key, EntryState> entries =
                 of(key, resolved, indexes, cluster.view().ring().partitions());
+        // An owner with an older version would not keep the copy up to date, and queries would return stale attributes.
         if (cluster.view().allSupport(Formats.PROJECTIONS)) {
             Projections.addTo(entries, resolved, cluster.bucket(key.bucket()));
         }
@@ -144,8 +148,9 @@ public final class Entries {
 
     /** Returns the key of the entries whose first field consists of these texts or numbers. */
     public static Bytes keyOf(List<Bytes> first) {
-        return CompositeFields.first(
-                        first.stream().map(part -> new Field(part, false)).toList())
+        return CompositeFields.first(first.stream()
+                        .map(part -> new Field(part, /* isNumber= */ false))
+                        .toList())
                 .name();
     }
 

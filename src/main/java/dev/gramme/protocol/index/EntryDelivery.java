@@ -66,7 +66,10 @@ final class EntryDelivery {
     private final class Attempt implements EntryRequests.Asker {
         private final PendingUpdate update;
         private final EntryState state;
+
+        /** The view in which the owners were chosen, to notice a change during the attempt. */
         private final ClusterView view;
+
         private int waiting;
         /** Whether the owners that were asked are a majority, during a ring change in both rings. */
         private boolean hasMajority;
@@ -103,7 +106,10 @@ final class EntryDelivery {
         }
     }
 
-    /** Sends the updates that are due. Call this before the loop writes any state in the current event. */
+    /**
+     * Sends the updates that are due. Call this before the loop writes any state in the current event, as
+     * {@link DeliveryQueue#dropDelivered} requires.
+     */
     void tick(EventContext event) {
         if (!queue.tryBeginRound(event)) {
             return;
@@ -223,6 +229,7 @@ final class EntryDelivery {
                     }
                     Map<Key, EntryState> entries =
                             Entries.of(key, read.versions(), bucket.indexes().all(), ring.partitions());
+                    // An entry is valid without a projection, so one is compared only if the update has one.
                     if (!attempt.state.projection().isEmpty()) {
                         Projections.addTo(entries, read.versions(), bucket);
                     }
@@ -240,13 +247,14 @@ final class EntryDelivery {
         DeliveryQueue.Additions added = queue.additions();
         for (Attempt attempt : confirmed) {
             PendingUpdate update = attempt.update;
+            // The entry may have got a newer state during the read. Dating the confirmed one later would override it.
             if (update.latest().equals(attempt.state)) {
                 event.out().count(MetricEvent.INDEX_ENTRY_OVERRIDDEN);
                 added.add(
                         update.id().partition(),
                         update.id().entry(),
                         attempt.state.after(attempt.contradictedAt),
-                        null);
+                        /* watcher= */ null);
             }
             queue.release(update);
         }

@@ -35,7 +35,8 @@ final class EntryRequests {
     private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
     private static final int TIMEOUT_MILLIS = 2_000;
     /** The answer that an item gets if its batch has had no reply: not done. */
-    private static final IndexReply.Answer LOST = new IndexReply.Answer(0, false, 0, PurgeFence.NONE);
+    private static final IndexReply.Answer LOST =
+            new IndexReply.Answer(/* number= */ 0, /* isDone= */ false, /* contradictedAt= */ 0, PurgeFence.NONE);
 
     /** Takes the answer of one node, exactly once. */
     interface Asker {
@@ -67,6 +68,7 @@ final class EntryRequests {
                 part.answers().forEach(answer -> answered(answer, event));
             }
             if (askers.isEmpty()) {
+                // Every item is answered. The request would otherwise wait for further replies until its timeout.
                 sent.cancel(reply.id());
             }
         }
@@ -74,6 +76,7 @@ final class EntryRequests {
         private void answered(IndexReply.Answer answer, EventContext event) {
             Asker asker = askers.remove(answer.number());
             if (asker != null) {
+                // An answer without a fence says nothing about purges, and must not erase the one that is remembered.
                 if (!answer.fence().isNone()) {
                     fences.put(new ReplicaId(node, items.get(answer.number()).partition()), answer.fence());
                 }
@@ -111,13 +114,17 @@ final class EntryRequests {
      * Returns a hash of the present ring, and of the next one during a ring change. The receiver refuses a request
      * unless it has the same. Otherwise a sender that has not heard of a change would leave out the new replicas.
      */
-    static long rings(ClusterState cluster) {
+    static long hashOfRings(ClusterState cluster) {
         Topology topology = cluster.view().topology();
         Ring target = topology.target();
         return topology.settled().hash() * 31 + (target == null ? 0 : target.hash());
     }
 
-    /** Adds an item to the node's batch, which leaves when it is full, or with {@link #sendAll}. */
+    /**
+     * Adds an item to the node's batch, which leaves when it is full, or with {@link #sendAll}.
+     *
+     * @param state the entry's new state; empty to ask an owner of the value whether the entry is still right
+     */
     void add(NodeId node, int partition, Key entry, VersionSet state, Asker asker, EventContext event) {
         Batch batch = unsent.computeIfAbsent(node, Batch::new);
         batch.askers.put(batch.items.size(), asker);
@@ -137,7 +144,7 @@ final class EntryRequests {
 
     private void send(Batch batch, EventContext event) {
         long id = event.out().nextId(RequestOrigin.BACKGROUND);
-        Message request = new IndexRequest(id, rings(event.cluster()), batch.items);
+        Message request = new IndexRequest(id, hashOfRings(event.cluster()), batch.items);
         sent.send(batch.node, id, request, TIMEOUT_MILLIS, batch, event);
     }
 }

@@ -62,7 +62,7 @@ final class EntryResponder implements WriteWaiter {
                     doubtUnlessTrue(item, store, doubts, event.cluster());
                 } else if (isDone) {
                     contradictedAt = contradiction(store.read(item.partition(), item.entry()), item.state());
-                    states.add(new Message.KeyState(item.entry(), 0, item.state()));
+                    states.add(new Message.KeyState(item.entry(), /* digest= */ 0, item.state()));
                 }
                 responder.answers.add(new IndexReply.Answer(item.number(), isDone, contradictedAt, fence));
             }
@@ -84,7 +84,7 @@ final class EntryResponder implements WriteWaiter {
      */
     private boolean accepts(IndexRequest.Item item, NodeId self, ClusterState cluster) {
         int partitions = cluster.view().ring().partitions();
-        if (request.rings() != EntryRequests.rings(cluster)
+        if (request.rings() != EntryRequests.hashOfRings(cluster)
                 || !Entries.isHidden(item.entry().bucket())) {
             return false;
         }
@@ -98,7 +98,8 @@ final class EntryResponder implements WriteWaiter {
 
     /**
      * Whether the item may be a late duplicate of a message that would bring back an entry whose removal was purged.
-     * Its sender learns the fence from the answer, and sends it again if it is still pending.
+     * Its sender learns the fence from the answer, and sends it again if it is still pending. Removals can bring
+     * nothing back, and a state from after the purge can't have been removed by it, so neither is refused.
      */
     private static boolean mayUndoPurge(IndexRequest.Item item, PurgeFence fence) {
         EntryState state = EntryState.of(item.state());
@@ -122,13 +123,14 @@ final class EntryResponder implements WriteWaiter {
             IndexRequest.Item item, IndexStore store, DeliveryQueue.Additions doubts, ClusterState cluster) {
         Key key = Entries.valueOf(item.entry(), cluster.view().ring().partitions());
         List<Index> indexes = cluster.bucket(key.bucket()).indexes().all();
+        // This node may not have heard of the index yet. It would then find every entry wrong.
         boolean isKnown = indexes.stream()
                 .anyMatch(index -> Entries.bucketOf(key.bucket(), index)
                         .equals(item.entry().bucket()));
         if (isKnown
                 && !Entries.keysOfStored(key, store.read(item.partition(), key), indexes, cluster)
                         .contains(item.entry())) {
-            doubts.add(item.partition(), item.entry(), EntryState.DOUBTED, null);
+            doubts.add(item.partition(), item.entry(), EntryState.DOUBTED, /* watcher= */ null);
         }
     }
 
@@ -143,7 +145,8 @@ final class EntryResponder implements WriteWaiter {
         if (writes == 0) {
             List<IndexReply.Answer> all = hasFailed
                     ? request.items().stream()
-                            .map(item -> new IndexReply.Answer(item.number(), false, 0, PurgeFence.NONE))
+                            .map(item -> new IndexReply.Answer(
+                                    item.number(), /* isDone= */ false, /* contradictedAt= */ 0, PurgeFence.NONE))
                             .toList()
                     : answers;
             event.out().send(from, new IndexReply(request.id(), all));

@@ -40,6 +40,7 @@ record Field(Bytes text, boolean isNumber) {
     /** Returns null if the text is no JSON number of a sensible size. */
     @Nullable
     BigDecimal number() {
+        // Most fields are texts, and the first byte rules them out without the regular expression.
         byte first = text.isEmpty() ? 0 : text.array()[0];
         boolean mayBe = (first == '-' || (first >= '0' && first <= '9')) && text.size() <= MAX_NUMBER_BYTES;
         return mayBe && NUMBER.matcher(text.text()).matches() ? new BigDecimal(text.text()).stripTrailingZeros() : null;

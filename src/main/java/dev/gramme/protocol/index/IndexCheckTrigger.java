@@ -38,7 +38,7 @@ public final class IndexCheckTrigger {
     private long quietNanos;
 
     /**
-     * @param watchesRing true for one loop of the node
+     * @param watchesRing true for only one loop of the node, so that a ring change causes one request
      * @param hasRecovered whether a partition of this loop was rebuilt, or its loss accepted, since the last call
      */
     public IndexCheckTrigger(
@@ -54,10 +54,12 @@ public final class IndexCheckTrigger {
         this.topology = topology;
     }
 
+    /** The node has crashed after acknowledging writes before their fsync, so its outbox may have lost updates. */
     public void updatesMayBeLost() {
         isDue = true;
     }
 
+    /** Coordinators keep no hints of index entries, so such a hint is a former member's handoff. */
     public void hintReceived(Key key, EventContext event) {
         if (Entries.indexedBucketOf(key.bucket()) != null) {
             hasHintedEntries = true;
@@ -87,6 +89,7 @@ public final class IndexCheckTrigger {
             // have learned the buckets yet. So the check stays due until it has heard from most members.
             isDue = !view.isCurrent();
         } else if (view.allSupport(Formats.TAGGED_PROPERTIES)) {
+            // The request is a tagged bucket property. While a member is too old for those, the check stays due.
             isDue = false;
             event.out().requestIndexCheck();
         }

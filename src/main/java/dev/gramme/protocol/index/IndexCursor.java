@@ -100,6 +100,8 @@ public final class IndexCursor {
                 .min(query.order())
                 .orElseThrow();
         FullName entry = null;
+        // Several sources may be at the same sort key, as when one has only the end of an empty page there. All of them
+        // move on, because the next page begins behind this position.
         for (Source source : sources) {
             if (!source.listed.isEmpty() && source.listed.element().sort().equals(last)) {
                 FullName name = source.listed.remove();

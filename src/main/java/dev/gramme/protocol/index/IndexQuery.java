@@ -77,6 +77,8 @@ public record IndexQuery(
             add(key, Bytes.EMPTY, null, last, ranges);
             return ranges;
         }
+        // Numbers and texts are two ranges. There is none of numbers if the query has a prefix, or a bound that is no
+        // number. NEGATIVE is the lowest tag of a number, and TEXT follows the highest.
         Bytes lowestNumber = numberBound(from, OrderedNumbers.NEGATIVE);
         Bytes behindNumbers = numberBound(to, Field.TEXT);
         if (prefix == null && lowestNumber != null && behindNumbers != null) {
@@ -110,7 +112,9 @@ public record IndexQuery(
      *     their type, so a tag bounds all numbers or all texts
      */
     private static Bytes textBound(@Nullable Bytes second, int otherwise) {
-        return second == null ? Bytes.of(new byte[] {(byte) otherwise}) : Entries.beginningOfSortKeys(second, false);
+        return second == null
+                ? Bytes.of(new byte[] {(byte) otherwise})
+                : Entries.beginningOfSortKeys(second, /* isNumber= */ false);
     }
 
     /**
@@ -161,7 +165,7 @@ public record IndexQuery(
         Predicate<Field> matches = field ->
                 field.text().equals(equal) || (field.isNumber() && field.name().equals(ofNumber));
         // Only the bounds on the sort key matter here, so any key will do.
-        List<KeyRange> ranges = ranges(ArrayEntries.OVERFLOW, null);
+        List<KeyRange> ranges = ranges(ArrayEntries.OVERFLOW, /* last= */ null);
         return visible.siblings().stream()
                 .flatMap(sibling -> ArrayEntries.elements(sibling.content(), index, matches).stream())
                 .map(ArrayEntries.Element::second)

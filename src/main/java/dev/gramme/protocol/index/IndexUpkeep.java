@@ -116,12 +116,16 @@ public final class IndexUpkeep implements OutboxConsumer {
         Map<Key, EntryState> updates = Entries.ofStored(set.key(), set.state(), indexes, cluster);
         EntryState absent = EntryState.absent(set.state().latestTime());
         Entries.keysOfStored(set.key(), before, indexes, cluster).forEach(entry -> updates.putIfAbsent(entry, absent));
-        updates.forEach((entry, state) -> added.add(set.partition(), entry, state, null));
+        updates.forEach((entry, state) -> added.add(set.partition(), entry, state, /* watcher= */ null));
     }
 
-    /** Must come before the loop writes any state in the current event. It may write states itself. */
+    /**
+     * Must come before the loop writes any state in the current event, as {@link DeliveryQueue#dropDelivered} requires.
+     * It may write states itself.
+     */
     public void tick(EventContext event) {
         delivery.tick(event);
+        // Passes also remove the entries of dropped indexes, so they go on after the last index is gone.
         if (event.cluster().buckets().hasAny(Catalogue.Kind.ONCE_INDEXED)) {
             passes.tick(budget, event);
         }

@@ -79,6 +79,7 @@ final class JsonFields {
      * @return false if the value turns out to be no JSON
      */
     static boolean find(Content content, List<Index> indexes, BiConsumer<String, Field> found) {
+        // A value with a content encoding, such as gzip, is stored as the client sent it, and is not decoded here.
         if (content.tombstone() || !content.encoding().isEmpty()) {
             return false;
         }
@@ -92,6 +93,7 @@ final class JsonFields {
             if (parser.nextToken() != null) {
                 new JsonFields(parser, found).read(wanted);
             }
+            // Anything after the first JSON value makes the whole text invalid.
             return parser.nextToken() == null;
         } catch (IOException noJson) {
             return false;

@@ -165,6 +165,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                             .forEach((entry, present) -> addUpdate(entry, present, added));
                     if (waiting >= MAX_ENTRIES || bytes >= maxBytes) {
                         last = key.fullName();
+                        // The rest of the keys were loaded in vain. Load only twice as many as were used next time.
                         maxLoaded = 2 * (keys.indexOf(key) + 1);
                         break;
                     }
@@ -186,8 +187,8 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
             case Marker marker -> {
                 EntryState now = new EntryState(
                         HybridLogicalClock.firstOf(event.now().wallMillis()),
-                        true,
-                        0,
+                        /* isPresent= */ true,
+                        /* expiresMillis= */ 0,
                         RequestedChecks.valueOf(marker.level));
                 addUpdate(
                         marker.marker,
@@ -204,6 +205,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
             int size = Math.clamp(maxBytes / ENTRY_COST_BYTES, 1, MAX_PAGE);
             last = null;
             listed = switch (steps.element()) {
+                // A value has an entry in each index, so the page has fewer values if there are several.
                 case Values values -> page(values.range, Math.max(1, size / values.indexes.size()), event);
                 case Doubts doubts -> page(doubts.range, size, event);
                 case Removal removal -> page(removal.range, size, event);
@@ -211,6 +213,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
             };
         }
         List<Key> keys = listed;
+        // A question needs only the entry's name, so no state is loaded for it.
         int needed = steps.element() instanceof Doubts ? 0 : maxLoaded;
         if (keys == null || !load.poll(keys.subList(0, Math.min(needed, keys.size())), event)) {
             return null;

@@ -37,7 +37,7 @@ public final class PassMarkers {
 
     /** Returns all markers of a partition. */
     KeyRange all(int partition) {
-        return KeyRange.ofRecords(BUCKET, names[partition], Bytes.EMPTY, null, false);
+        return KeyRange.ofRecords(BUCKET, names[partition], Bytes.EMPTY, /* to= */ null, /* backwards= */ false);
     }
 
     /** Returns the bucket of the index to which an entry or a marker belongs. */

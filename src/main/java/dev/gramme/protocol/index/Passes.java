@@ -131,6 +131,8 @@ final class Passes {
     }
 
     void tick(BackgroundBudget budget, EventContext event) {
+        // A partition that has arrived as a file can be scanned only once it is complete, and no event reports that
+        // here. So keep looking.
         if (!receivedAsFile.isEmpty()) {
             checkAgainSoon(event);
         }
@@ -153,6 +155,7 @@ final class Passes {
             next = loopPartitions.after(next);
         }
         if (next < partitions && running.size() < MAX_AT_ONCE && budget.isOpen(event.nanos()) && plan(next, event)) {
+            // Planning has listed the partition's markers and buckets, which is charged like a few keys.
             budget.used(16L * BackgroundBudget.KEY_COST_BYTES, event.nanos());
             next = loopPartitions.after(next);
         }
@@ -176,6 +179,10 @@ final class Passes {
         return false;
     }
 
+    /**
+     * A pass over a partition that is incomplete or still arriving would miss values, and yet store a marker that says
+     * that the index has them all.
+     */
     private boolean canScan(int partition, EventContext event) {
         boolean canScan = event.cluster().view().topology().settled().owns(self, partition)
                 && !store.isIncomplete(partition)
@@ -249,6 +256,7 @@ final class Passes {
             boolean isRequested = wantedLevel > level && isCaughtUp(partition, event);
             if (isRequested || isAsked || !isBuilt || checks.begins(bucket, index, ageMillis)) {
                 due.add(index);
+                // The first pass of a new index has no old entries to question, unless a requested check suspects some.
                 if (isBuilt || isRequested) {
                     afterwards.add(new Pass.Doubts(entriesOf(hidden)));
                 }
@@ -319,11 +327,12 @@ final class Passes {
             page = store.list(partition, range.behind(last), Indexes.MAX_OF_CLUSTER, wallMillis);
             all.addAll(page.keys());
         }
-        return new KeyPage(all, null);
+        return new KeyPage(all, /* last= */ null);
     }
 
     private static KeyRange entriesOf(String hidden) {
-        return new KeyRange(hidden, Bytes.EMPTY, FullName.FIRST, null, true, false);
+        return new KeyRange(
+                hidden, Bytes.EMPTY, FullName.FIRST, /* to= */ null, /* hasRecords= */ true, /* backwards= */ false);
     }
 
     private PassMarkers markers() {

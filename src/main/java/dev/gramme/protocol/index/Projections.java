@@ -36,6 +36,7 @@ public final class Projections {
     /** @param resolved the state of the item that has these entries, as readers see it */
     static void addTo(Map<Key, EntryState> entries, VersionSet resolved, BucketProperties bucket) {
         TableDefinition definition = bucket.table();
+        // With siblings, no single item is the value, so the query must read and resolve them.
         if (definition == null || entries.isEmpty() || resolved.values().size() != 1) {
             return;
         }

@@ -25,6 +25,7 @@ final class RequestedChecks {
     /** The sum of the times of all requests, which changes with each new one. */
     private long requests;
 
+    /** When this node first saw the latest request. Only an exchange that began later counts for catching up. */
     private long learnedNanos;
 
     RequestedChecks(NodeId self, IndexStore store) {
@@ -44,11 +45,14 @@ final class RequestedChecks {
     /** Returns the level that the partition's marker should have now; 0 if no check is wanted. */
     static long wantedLevel(BucketProperties bucket, Index index, int partition, ClusterView view) {
         long requestedAt = IndexCheckRequest.requestedAt(bucket);
-        // The end of a ring change brings a new request, so a check during the change would be wasted.
+        // An index that was created after the request was not affected by its cause. And the end of a ring change
+        // brings a new request, so a check during the change would be wasted.
         if (requestedAt <= index.createdTime() || view.topology().target() != null) {
             return 0;
         }
         boolean areAllUp = view.topology().settled().owners(partition).stream().allMatch(view::isReadable);
+        // A later request outranks any earlier one. For the same request, a pass with all owners up outranks one
+        // without, so the check is repeated once when they are back.
         return 2 * requestedAt + (areAllUp ? 1 : 0);
     }
 
@@ -63,6 +67,7 @@ final class RequestedChecks {
         return hasAll;
     }
 
+    /** A marker is stored like an entry, and keeps its level where an entry has its projection. */
     static long levelOf(EntryState marker) {
         return marker.projection().isEmpty()
                 ? 0

@@ -90,6 +90,7 @@ final class RoutineChecks {
 
         private long restNanos(BucketProperties bucket, Index index) {
             long workNanos = workNanos(bucket.bucket()) + workNanos(Entries.bucketOf(bucket.bucket(), index));
+            // All loops of the node check independently, so each gets only its part of the node's share.
             return workNanos * TIME_PER_WORK * loopPartitions.loops();
         }
 
@@ -99,6 +100,7 @@ final class RoutineChecks {
         }
     }
 
+    /** Counts the partitions of this loop whose passes this node runs. They take turns within one interval. */
     private long ledPartitions(ClusterView view) {
         return Arrays.stream(loopPartitions.among(view.ring().partitions()))
                 .filter(partition -> self.equals(view.firstWritableOwner(partition)))

@@ -38,13 +38,20 @@ public record CopyPosition(
      */
     public record InShard(String sequence, long recordMillis, long readUntilMillis, boolean hasEnded) {
         static InShard beginning(long readUntilMillis) {
-            return new InShard("", 0, readUntilMillis, false);
+            return new InShard("", /* recordMillis= */ 0, readUntilMillis, /* hasEnded= */ false);
         }
     }
 
     /** The stream must be enabled by now. */
     public static CopyPosition first(String stream, long nowMillis) {
-        return new CopyPosition(stream, nowMillis, false, new TreeMap<>(), allSegments(), 0, 0);
+        return new CopyPosition(
+                stream,
+                nowMillis,
+                /* hasStreamEnded= */ false,
+                new TreeMap<>(),
+                allSegments(),
+                /* scanned= */ 0,
+                /* records= */ 0);
     }
 
     /** Returns the segments of a Scan that has not begun. */
@@ -56,13 +63,15 @@ public record CopyPosition(
 
     /** The end of a copy that has all writes until {@code asOfMillis}. */
     CopyPosition finished(long asOfMillis) {
-        return new CopyPosition(stream, asOfMillis, true, new TreeMap<>(), new TreeMap<>(), scanned, records);
+        return new CopyPosition(
+                stream, asOfMillis, /* hasStreamEnded= */ true, new TreeMap<>(), new TreeMap<>(), scanned, records);
     }
 
     public boolean isFinished() {
         return hasStreamEnded && segments.isEmpty();
     }
 
+    /** The oldest unread change is in an unfinished shard, or in one that has appeared since the last listing. */
     boolean mayHaveMissedRecords(long nowMillis) {
         long oldest = shards.values().stream()
                 .filter(shard -> !shard.hasEnded)

@@ -119,6 +119,8 @@ public final class LiveCopy {
             changedMillis = effects.wallMillis();
         }
         boolean hasEnded = position.hasStreamEnded();
+        // The stream is read to its end. But if the source has another one by now, writes have gone on there, and the
+        // copy must not count as finished.
         if (!hasEnded && stream.hasEnded()) {
             requireSameStream();
             hasEnded = true;

@@ -65,7 +65,10 @@ final class ShardCursor {
         return iterator == null && !isClosed;
     }
 
-    /** Whether the source keeps denying even the shard's oldest position. */
+    /**
+     * Whether the source keeps denying even the shard's oldest position. After {@link #CONFIRMATIONS} denials the
+     * cursor has moved there, so a further one is about that position.
+     */
     boolean isGone() {
         return goneAnswers > CONFIRMATIONS;
     }
@@ -116,6 +119,7 @@ final class ShardCursor {
         long millis = Math.min(last.wallMillis(), nowMillis);
         return new InShard(
                 last.sequence(),
+                // A record without a time counts as new here, so that its loss is never taken for expiry.
                 millis == 0 ? nowMillis : millis,
                 Math.max(position.readUntilMillis(), millis),
                 hasEndedAt(last.sequence(), CONFIRMATIONS));

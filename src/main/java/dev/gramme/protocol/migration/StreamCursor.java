@@ -15,7 +15,10 @@ final class StreamCursor {
     /** New shards normally follow the end of their parent, which causes a listing at once. */
     private static final long LIST_EVERY_MILLIS = 5_000;
 
-    /** A shard that one listing omits then seems younger than it is by at most this, which the margin covers. */
+    /**
+     * A shard that one listing omits is taken to be younger than that listing. The error is the time between two
+     * listings, and up to this long it stays within the spare hour of {@link CopyPosition#KEPT_MILLIS}.
+     */
     private static final long LIST_TWICE_AFTER_MILLIS = TimeUnit.MINUTES.toMillis(15);
 
     private final LiveSource source;
@@ -38,6 +41,7 @@ final class StreamCursor {
     /** Reads a page of each unfinished shard, and returns the keys of its records. */
     List<Item> advance() {
         long nowMillis = effects.wallMillis();
+        // The wall clock may have gone back, which must not put the next listing off.
         if (mustList || Math.abs(nowMillis - listedMillis) >= LIST_EVERY_MILLIS) {
             list(nowMillis);
         }
@@ -72,6 +76,8 @@ final class StreamCursor {
             return;
         }
         areAllShardsKnown |= first.isDisabled() && listed.equals(first.shards().keySet());
+        // A finished shard is remembered while it is listed, or it would be read again as a new one. An unfinished one
+        // may only be missing from this listing, so it stays until the source denies it too.
         cursors.entrySet()
                 .removeIf(each -> !listed.contains(each.getKey())
                         && (each.getValue().position().hasEnded()

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The consumer adds it through {@link Additions}, mostly to the commit log entry of the write that causes it.
- *   <li>Once that log entry is durable, {@link #next} hands it out.
+ *   <li>Once the write of that log entry has ended, {@link #next} hands it out.
  *   <li>The consumer reports the result: {@link #settled}, {@link #repeat}, {@link #release} or {@link #putOff}.
  *   <li>{@link #dropDelivered} removes a settled update from the disk.
  * </ul>
@@ -52,8 +52,10 @@ public final class DeliveryQueue implements ScanTarget {
     /** Those that are settled and wait for {@link #dropDelivered}. */
     private final List<PendingUpdate> delivered = new ArrayList<>();
 
-    /** The size of the entries in {@link #open}, with their projections. */
-    private long keyBytes;
+    /**
+     * The size of the entries in {@link #open}, with the {@linkplain EntryState#projection attributes} that they carry.
+     */
+    private long openBytes;
 
     private long nextRoundNanos = Long.MIN_VALUE;
 
@@ -67,7 +69,10 @@ public final class DeliveryQueue implements ScanTarget {
         private final List<Mutation> mutations = new ArrayList<>();
         private final Map<PendingUpdate, EntryState> added = new LinkedHashMap<>();
 
-        /** Adds an update of an entry. It replaces one that is still pending, and is dated after it. */
+        /**
+         * Adds an update of an entry. It replaces one that is still pending, and is dated after it. The
+         * {@code watcher}, if any, hears how the next attempt ends; an index pass waits for its updates that way.
+         */
         public void add(int partition, Key entry, EntryState state, PendingUpdate.@Nullable Watcher watcher) {
             PendingUpdate.Id id = new PendingUpdate.Id(partition, entry);
             PendingUpdate update = open.get(id);
@@ -79,7 +84,12 @@ public final class DeliveryQueue implements ScanTarget {
             PendingUpdate.Id id = new PendingUpdate.Id(partition, entry);
             PendingUpdate update = open.get(id);
             EntryState now = EntryState.absent(HybridLogicalClock.firstOf(wallMillis));
-            add(id, update, null, update == null ? now : now.after(update.latest.time()), null);
+            add(
+                    id,
+                    update,
+                    /* before= */ null,
+                    update == null ? now : now.after(update.latest.time()),
+                    /* watcher= */ null);
         }
 
         private void add(
@@ -89,11 +99,12 @@ public final class DeliveryQueue implements ScanTarget {
                 EntryState state,
                 PendingUpdate.@Nullable Watcher watcher) {
             // An earlier update of this entry may have been sent already, and the entry's owners keep the state with
-            // the later time. So a different state is dated after it, while an equal one may have the same time.
+            // the later time. So a different state is dated after it. An equal one only must not be earlier: after(t -
+            // 1) is "at t or later". It then stays the same state, which need not be delivered twice.
             EntryState latest =
                     before == null ? state : state.after(before.time() - (before.agreesWith(state) ? 1 : 0));
             mutations.add(new Mutation.SetPendingUpdate(id.partition(), id.entry(), latest.toVersionSet()));
-            boolean isFull = open.size() >= MAX_IN_MEMORY || keyBytes >= MAX_KEY_BYTES;
+            boolean isFull = open.size() >= MAX_IN_MEMORY || openBytes >= MAX_KEY_BYTES;
             // The queue is full, so the update goes only to the disk, where a scan will find it. One with a watcher
             // stays in memory anyway, because the disk does not keep the watcher, which would wait forever.
             if (update == null && isFull && watcher == null) {
@@ -101,7 +112,7 @@ public final class DeliveryQueue implements ScanTarget {
                 return;
             }
             update = update == null ? remember(id, latest) : update;
-            keyBytes += latest.projection().size() - update.latest.projection().size();
+            openBytes += latest.projection().size() - update.latest.projection().size();
             update.latest = latest;
             if (watcher != null) {
                 update.watcher = watcher;
@@ -129,6 +140,7 @@ public final class DeliveryQueue implements ScanTarget {
             // Even if the disk has failed to store the write, this node shows its state to clients. So the updates are
             // delivered whatever the status is.
             added.forEach((update, state) -> {
+                // Writes may end out of order, as when a full log refuses a later one at once. Keep the newest state.
                 if (update.unsent == null || update.unsent.time() <= state.time()) {
                     update.unsent = state;
                 }
@@ -151,8 +163,9 @@ public final class DeliveryQueue implements ScanTarget {
             VersionSet state = store.read(id.partition(), id.entry());
             return state == null ? null : EntryState.of(state);
         } catch (UnreadableException e) {
-            // The pending update can't be read, so the new one may get too early a time. The entry's owners then
-            // contradict it, and it is checked and sent again with a later time.
+            // The pending update can't be read, so the new one may get too early a time. The entry's owners then answer
+            // that they hold a later state, and the consumer checks the update and repeats it with a later time (see
+            // EntryDelivery).
             return null;
         }
     }
@@ -194,7 +207,7 @@ public final class DeliveryQueue implements ScanTarget {
     public void settled(PendingUpdate update, EntryState sent) {
         checkHandedOut(update);
         scans.resetBackoff();
-        update.tellWatcher(true);
+        update.tellWatcher(/* isDelivered= */ true);
         if (update.latest.equals(sent)) {
             delivered.add(update);
             update.unsent = null;
@@ -223,24 +236,29 @@ public final class DeliveryQueue implements ScanTarget {
     /**
      * Leaves an update on the disk that could not be delivered.
      *
-     * @param isSoon whether to try again without a change of the cluster's view
+     * @param isSoon whether to request a scan that retries it. Otherwise it waits for the next change of the cluster
      */
     public void putOff(PendingUpdate update, boolean isSoon) {
         checkHandedOut(update);
         forget(update);
-        update.tellWatcher(false);
+        update.tellWatcher(/* isDelivered= */ false);
         if (isSoon) {
             scans.request();
         }
     }
 
-    /** Drops the updates that were delivered, in one log entry. Call this before the event writes any state. */
+    /**
+     * Drops the updates that were delivered, in one log entry. Call this before the event writes any state. The updates
+     * that such a state causes are added only at the event's end, but to its log entry, which would precede this one.
+     * The drop would then erase a new update of the same entry.
+     */
     public void dropDelivered(Effects out) {
         List<Mutation> drops = new ArrayList<>();
         for (PendingUpdate update : delivered) {
             checkHandedOut(update);
+            // The entry may have got a newer state since it was settled, and then the update must stay.
             if (update.latest.equals(update.delivered)) {
-                update.tellWatcher(true);
+                update.tellWatcher(/* isDelivered= */ true);
                 forget(update);
                 drops.add(new Mutation.DropPendingUpdate(update.id.partition(), update.id.entry()));
             } else {
@@ -261,13 +279,13 @@ public final class DeliveryQueue implements ScanTarget {
     private PendingUpdate remember(PendingUpdate.Id id, EntryState state) {
         PendingUpdate update = new PendingUpdate(id, state);
         open.put(id, update);
-        keyBytes += id.entry().sizeBytes() + state.projection().size();
+        openBytes += id.entry().sizeBytes() + state.projection().size();
         return update;
     }
 
     private void forget(PendingUpdate update) {
         open.remove(update.id);
-        keyBytes -= update.id.entry().sizeBytes() + update.latest.projection().size();
+        openBytes -= update.id.entry().sizeBytes() + update.latest.projection().size();
     }
 
     /** Retries all updates on the disk. Must be called with each new view and each change of the buckets. */
@@ -284,7 +302,7 @@ public final class DeliveryQueue implements ScanTarget {
     /** Half of the memory is left to new updates. */
     @Override
     public boolean hasRoom() {
-        return open.size() < MAX_IN_MEMORY / 2 && keyBytes < MAX_KEY_BYTES / 2;
+        return open.size() < MAX_IN_MEMORY / 2 && openBytes < MAX_KEY_BYTES / 2;
     }
 
     @Override
@@ -295,6 +313,7 @@ public final class DeliveryQueue implements ScanTarget {
     @Override
     public void found(int partition, Key entry, EventContext event) {
         PendingUpdate.Id id = new PendingUpdate.Id(partition, entry);
+        // An update that is in memory is being handled already, and may be newer than what the disk shows.
         VersionSet state = open.containsKey(id) ? null : store.read(partition, entry);
         if (state != null) {
             PendingUpdate update = remember(id, EntryState.of(state));

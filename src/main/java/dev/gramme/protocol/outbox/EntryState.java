@@ -37,6 +37,7 @@ public record EntryState(long time, boolean isPresent, long expiresMillis, Bytes
     private static final int KINDS = 4;
 
     public EntryState {
+        // A dot's counter must be positive, and must not overflow when it is multiplied by KINDS.
         time = Math.clamp(time, 1, Long.MAX_VALUE / KINDS - 1);
     }
 
@@ -49,7 +50,7 @@ public record EntryState(long time, boolean isPresent, long expiresMillis, Bytes
     }
 
     public static EntryState absent(long time) {
-        return new EntryState(time, false, 0);
+        return new EntryState(time, /* isPresent= */ false, /* expiresMillis= */ 0);
     }
 
     /** Returns {@link #DOUBTED} for an empty state. */

@@ -29,7 +29,10 @@ public final class Outbox {
     private final OutboxScanner scanner;
     private final List<OutboxConsumer> consumers = new ArrayList<>();
 
-    /** The states that the current event has written, which the store does not show yet. */
+    /**
+     * The states that the current event has written, which the store does not show yet. If the event writes a key
+     * twice, the second write must undo the entries of the first, not only those of the stored state.
+     */
     private final Map<Key, VersionSet> written = new HashMap<>();
 
     /**
@@ -54,7 +57,7 @@ public final class Outbox {
     /** Adds a consumer for whose scans clients may be waiting. */
     public void addUrgent(OutboxConsumer consumer) {
         consumers.add(consumer);
-        scanner.add(consumer.scanTarget(), null);
+        scanner.add(consumer.scanTarget(), /* budget= */ null);
     }
 
     /**

@@ -24,6 +24,7 @@ public final class ScanSchedule {
     /** Goes back to the shortest pause, because an entry was delivered or the cluster has changed. */
     void resetBackoff() {
         backoff.reset();
+        // Even so, keep that pause after the last scan, or each delivery could start a new one at once.
         if (hasScanned) {
             backoff.pause(FIRST_PAUSE_MILLIS, lastScanNanos);
         }

@@ -22,7 +22,10 @@ final class ChainedWalk implements Walk {
     private static final int FIRST_AT_ONCE = 4;
     private static final int MAX_AT_ONCE = 32;
 
-    /** A step may begin so many walks for each one that the step before has finished. */
+    /**
+     * A step may begin so many walks for each one that the step before has finished. So many small walks are soon read
+     * in parallel, while little is read in vain behind a long one.
+     */
     private static final int GROWTH = 8;
 
     private record Step(Walk walk, Stream<Item> items) {}
@@ -54,6 +57,7 @@ final class ChainedWalk implements Walk {
         // step, and is reported if it recurs when that walk is the first.
         ReadAhead<Step> steps = new ReadAhead<>(memory, failure -> true);
         for (Walk walk : walks) {
+            // Only the first walk is sure to be used, so it may fill the page. The others get an equal part each.
             int share = steps.size() == 0 ? wanted : Math.ceilDiv(wanted, walks.size());
             steps.add(charged -> walk.next(share, charged).map(items -> new Step(walk, items)));
         }

@@ -85,6 +85,8 @@ final class IndexWalk implements Walk {
                 break;
             }
             Key item = Entries.valueOf(entry.getKey(), stored.partitions());
+            // The entry's projection saves the read, unless this node has just written the item: the projection may
+            // then be the old one, and the client would not see its own write.
             if (!entry.getValue().isEmpty() && !items.recent().contains(item)) {
                 window.ended(entry.getValue().size());
                 reads.addKnown(entry.getValue());
@@ -120,7 +122,7 @@ final class IndexWalk implements Walk {
     private Reading<?> list(int wanted, Reservation memory) {
         ListPosition from = position;
         List<Key> recent = items.recent().in(from.range(), stored.partitions());
-        return items.list(from.withPages(wanted, usesProjections), false, memory)
+        return items.list(from.withPages(wanted, usesProjections), /* isConsistent= */ false, memory)
                 .invoke(listing -> {
                     position = listing.position();
                     listing.entries()

@@ -107,6 +107,7 @@ public final class ItemPage {
     }
 
     private void take(Item item) {
+        // A consistent scan of a local index walks the table, which also has items without the indexed attribute.
         if (index != null && !index.contains(item)) {
             return;
         }
@@ -140,7 +141,10 @@ public final class ItemPage {
         return bytes;
     }
 
-    /** Returns the key after which the next page begins; null if there is none. */
+    /**
+     * Returns the key after which the next page begins; null if there is none. As in DynamoDB, a full page has one even
+     * if no item follows.
+     */
     public @Nullable Item lastEvaluatedKey() {
         return isFull() ? last : null;
     }

@@ -62,6 +62,7 @@ final class KeyRanges {
             // field, which is escaped once more by joined().
             Bytes fixed = condition.fixed().stream().map(KeyRanges::beginningOf).reduce(Bytes.EMPTY, KeyRanges::concat);
             Bytes end = to == null ? fixed.afterPrefix() : concat(fixed, to);
+            // No lower bound stays no bound. Escaping the empty bytes would make a real one of them.
             from = fixed.isEmpty() && from.isEmpty()
                     ? from
                     : FullName.of(concat(fixed, from)).joined();
@@ -74,7 +75,11 @@ final class KeyRanges {
                 Entries.bucketOf(stored.bucket().bucket(), stored.inBucket(index)), key, from, to, backwards);
     }
 
-    /** Returns the lowest sort key of an entry above the cut; null if there is none. */
+    /**
+     * Returns the lowest sort key of an entry above the cut; null if there is none. A <em>cut</em> is an end of the
+     * condition's interval: just before or after a value, after all texts with a prefix, or, without a value, below or
+     * above everything.
+     */
     private static @Nullable Bytes firstEntryAbove(Interval.Cut cut) {
         Value.Scalar value = cut.value();
         if (value == null) {
@@ -85,7 +90,7 @@ final class KeyRanges {
             case AFTER -> beginningOf(value).afterPrefix();
             case AFTER_PREFIX ->
                 Bytes.utf8(StoredItems.text(value)).afterPrefix() instanceof Bytes behind
-                        ? Entries.beginningOfSortKeys(behind, false)
+                        ? Entries.beginningOfSortKeys(behind, /* isNumber= */ false)
                         : null;
         };
     }

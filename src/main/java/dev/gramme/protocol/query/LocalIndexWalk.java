@@ -30,7 +30,10 @@ final class LocalIndexWalk implements Walk {
     private final String attribute;
     private final Function<KeyRange, Walk> startFallback;
 
-    /** A write may move an item that one step has returned into the range of the next. */
+    /**
+     * A write may move an item that one step has returned into the range of the next. This keeps it from appearing
+     * twice.
+     */
     private final Set<FullName> returned = new HashSet<>();
 
     private KeyRange remaining;

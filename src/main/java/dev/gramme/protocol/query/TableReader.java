@@ -58,6 +58,7 @@ public record TableReader(StoredTable stored, Supplier<ClusterView> view, LongSu
                 : read(key, /* isConsistent= */ false, memory);
     }
 
+    /** Asks a majority, and then any node. A lack of memory is this node's own, so asking another would not help. */
     private Reading<GetOutcome> readAnywhere(Key key, Reservation memory) {
         return Reading.get(new GetCommand(key, ItemRouting.inSite(MergedItemWrite.MAJORITY, view.get()), memory))
                 .chain(outcome -> outcome instanceof GetOutcome.Read || outcome.equals(GetOutcome.NO_MEMORY)

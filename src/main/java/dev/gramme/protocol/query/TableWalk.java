@@ -26,7 +26,7 @@ final class TableWalk implements Walk {
 
     @Override
     public Reading<Stream<Item>> next(int wanted, Reservation memory) {
-        return items.list(position.withPages(wanted, true), isConsistent, memory)
+        return items.list(position.withPages(wanted, /* withValues= */ true), isConsistent, memory)
                 .map(listing -> {
                     Stream<Item> found = stored.itemsIn(listing.entries(), memory);
                     position = listing.position();

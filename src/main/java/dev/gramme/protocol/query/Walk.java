@@ -18,5 +18,6 @@ public interface Walk {
      */
     Reading<Stream<Item>> next(int wanted, Reservation memory);
 
+    /** Whether no further item follows. It means nothing before the first call of {@link #next}. */
     boolean isOver();
 }

@@ -53,7 +53,10 @@ public final class Walks {
         this.needsItems = needsItems;
     }
 
-    /** Walks the items of several conditions, one after the other. None may end before {@code start}. */
+    /**
+     * Walks the items of several conditions, one after the other. The caller leaves out those that earlier pages have
+     * finished, so {@code start} matters only to the condition that it fulfils.
+     */
     public Walk query(List<KeyCondition> conditions, @Nullable Item start, boolean backwards) {
         return new ChainedWalk(conditions.stream()
                 .filter(condition -> !condition.range().isEmpty())
@@ -65,13 +68,15 @@ public final class Walks {
     /** @throws Refusal if {@code start} lies in another segment */
     public Walk scan(int segment, int segments, @Nullable Item start) {
         // The entries of a local index may lag, so a consistent scan takes the items of the table that belong to it.
-        TableIndex listed = isConsistent ? null : index;
-        String bucket = listed == null
+        TableIndex scannedIndex = isConsistent ? null : index;
+        String bucket = scannedIndex == null
                 ? stored.bucket().bucket()
-                : Entries.bucketOf(stored.bucket().bucket(), stored.inBucket(listed));
+                : Entries.bucketOf(stored.bucket().bucket(), stored.inBucket(scannedIndex));
         ListPosition position = first(KeyRange.all(bucket).in(stored.bucket())).part(segment, segments);
         if (start != null) {
-            Key last = listed == null ? stored.keyOf(start) : Objects.requireNonNull(stored.entryOf(start, listed));
+            Key last = scannedIndex == null
+                    ? stored.keyOf(start)
+                    : Objects.requireNonNull(stored.entryOf(start, scannedIndex));
             int partition = last.token().partition(stored.partitions());
             if (!position.isYetToList(partition, last.fullName())) {
                 throw Refusal.invalid(
@@ -80,9 +85,9 @@ public final class Walks {
             }
             position = position.behind(partition, last.fullName());
         }
-        return listed == null
+        return scannedIndex == null
                 ? new TableWalk(items, position, isConsistent)
-                : new IndexWalk(items, listed, position, item -> true, needsItems);
+                : new IndexWalk(items, scannedIndex, position, item -> true, needsItems);
     }
 
     private Walk matching(KeyCondition condition, @Nullable Item start, boolean backwards) {
@@ -90,7 +95,7 @@ public final class Walks {
             return collection(condition, start, backwards);
         }
         return isConsistent
-                ? sorted(condition, start, backwards)
+                ? inLocalIndex(condition, start, backwards)
                 : new IndexWalk(
                         items, index, firstEntry(index, condition, start, backwards), condition::holdsFor, needsItems);
     }
@@ -105,7 +110,7 @@ public final class Walks {
     }
 
     /** Walks the items that a condition selects in a local index, consistently. */
-    private Walk sorted(KeyCondition condition, @Nullable Item start, boolean backwards) {
+    private Walk inLocalIndex(KeyCondition condition, @Nullable Item start, boolean backwards) {
         String attribute = condition.key().names().getLast();
         Function<Item, @Nullable FullName> positionOf =
                 item -> ItemPositions.of(stored.table().nameOf(item), item, attribute);
@@ -117,7 +122,7 @@ public final class Walks {
     }
 
     /** Yields the item with this key, if there is one. */
-    private Walk only(Key key) {
+    private Walk singleItem(Key key) {
         return new Walk() {
             @Override
             public Reading<Stream<Item>> next(int wanted, Reservation memory) {
@@ -133,11 +138,11 @@ public final class Walks {
 
     /** Walks the items of one partition key, which DynamoDB calls an item collection. */
     private Walk collection(KeyCondition condition, @Nullable Item start, boolean backwards) {
-        Item named = condition.constants();
-        if (stored.table().key().isIn(named)) {
+        Item fixedAttributes = condition.constants();
+        if (stored.table().key().isIn(fixedAttributes)) {
             // The condition names a single item. If the request continues after a start key, an earlier page has
             // examined that item already.
-            return start == null ? only(stored.keyOf(named)) : new ChainedWalk(List.of());
+            return start == null ? singleItem(stored.keyOf(fixedAttributes)) : new ChainedWalk(List.of());
         }
         KeyRange all = KeyRanges.ofItems(stored, condition, backwards);
         return new TableWalk(
@@ -145,6 +150,7 @@ public final class Walks {
     }
 
     private ListPosition first(KeyRange range) {
-        return ListPosition.first(range, ItemPage.MAX_STEP, true, RequestOptions.DEFAULT, stored.partitions());
+        return ListPosition.first(
+                range, ItemPage.MAX_STEP, /* values= */ true, RequestOptions.DEFAULT, stored.partitions());
     }
 }

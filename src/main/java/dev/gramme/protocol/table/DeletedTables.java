@@ -59,6 +59,7 @@ final class DeletedTables {
         });
     }
 
+    /** Whether the catalogue still has this very entry. It has another once the bucket is marked as emptied. */
     private boolean isUnchanged(BucketProperties bucket) {
         return bucket.equals(node.catalogue().get(bucket.bucket()));
     }

@@ -86,7 +86,8 @@ final class ExpiryScan {
 
     /**
      * @param id of this search and no other
-     * @param done receives the number of pages and items that were read in vain
+     * @param done receives the number of pages and items that were read in vain, which bounds the pause before the next
+     *     search
      */
     ExpiryScan(
             NodeId self,
@@ -252,14 +253,23 @@ final class ExpiryScan {
                     }
                 });
             };
-            FanOut.untilFull(entries.size(), 0, PAGE_BYTES, readOne, begun -> {
-                FullName last = begun < entries.size() ? entries.get(begun - 1).name() : page.last();
-                confirmAndRemove(
-                        removals,
-                        last == null || unread.size() > removals.size()
-                                ? this::endPartition
-                                : () -> listBehind.accept(last));
-            });
+            FanOut.untilFull(
+                    entries.size(),
+                    /* likelyBytes= */ 0,
+                    PAGE_BYTES,
+                    readOne,
+                    begun -> {
+                        FullName last =
+                                begun < entries.size() ? entries.get(begun - 1).name() : page.last();
+                        confirmAndRemove(
+                                removals,
+                                // More reads have failed than items can be removed, so the owners are in trouble. Leave
+                                // the
+                                // rest of the partition to the next search.
+                                last == null || unread.size() > removals.size()
+                                        ? this::endPartition
+                                        : () -> listBehind.accept(last));
+                    });
         }
 
         private Optional<ItemCall> removalOf(Key key, GetOutcome.Read found) {
@@ -271,8 +281,13 @@ final class ExpiryScan {
             // All deletes of a search can share one idempotency key, because it visits each item only once.
             Bytes idempotencyKey = ItemExpiry.marked(
                     Bytes.of(Arrays.copyOf(Bytes.utf8(id).sha256().array(), 16)));
-            ItemWrite delete =
-                    new ItemWrite(table, item.only(table.key().names()), true, null, expired, ItemWrite.Shown.NOTHING);
+            ItemWrite delete = new ItemWrite(
+                    table,
+                    item.only(table.key().names()),
+                    /* isDelete= */ true,
+                    /* update= */ null,
+                    expired,
+                    ItemWrite.Shown.NOTHING);
             return Optional.of(new ItemCall(key, delete, idempotencyKey, /* mayBeRetry= */ false));
         }
 
@@ -306,6 +321,7 @@ final class ExpiryScan {
             return !isGivenUp && isStillExpiring();
         }
 
+        /** The table may have changed since the search began. Go on only if it still expires by the same attribute. */
         private boolean isStillExpiring() {
             BucketProperties current = node.catalogue().get(bucket.bucket());
             return bucket.equals(current)

@@ -25,7 +25,10 @@ public final class ItemRouting {
         return RequestOptions.FROM_MAJORITY;
     }
 
-    /** Switches to a local quorum if there are several sites and the request has no R of its own (0). */
+    /**
+     * Switches to a local quorum if there are several sites and the request has no R of its own (0). It then does not
+     * wait for the link between the sites.
+     */
     public static RequestOptions inSite(RequestOptions options, ClusterView view) {
         return options.r() == 0 && view.sites().areApart() ? options.withQuorum(Quorum.LOCAL) : options;
     }

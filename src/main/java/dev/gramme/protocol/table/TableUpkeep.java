@@ -126,6 +126,8 @@ public final class TableUpkeep {
      * others.
      */
     private void finishChanges(Runnable done) {
+        // Only one node compares; the limit 0 gives the others nothing to do. tailMap includes its bound, so it gets
+        // the lowest name above the last one.
         List<BucketProperties> next = node.catalogue()
                 .tailMap(comparedUpTo + '\0')
                 .list(Catalogue.Kind.USED, TableBuckets.PREFIX, isFirst() ? COMPARED_AT_ONCE : 0);

@@ -146,6 +146,8 @@ final class FenceDiscovery {
         if (hasMissedChange || !Objects.equals(id, proposal)) {
             proposal = id;
             reset();
+            // A node that is in neither ring, or is being removed by force, never has to report itself prepared, so it
+            // needs no answers.
             if (id != null && next.serves(self) && !isPrepared(next)) {
                 startLearning();
             }

@@ -189,6 +189,8 @@ final class FenceJournal {
         // A purge whose fence this node has promised in the meantime was not missed after all.
         missed.entrySet().removeIf(each -> !fences.isUnpromised(each.getKey(), each.getValue()));
         missed.entrySet().removeIf(each -> !isWitnessed(each.getKey(), each.getValue(), event));
+        // A write of this event that the store does not show yet would be missing from the versions to keep, and be
+        // quarantined with the rest. So wait for a later event.
         Map.Entry<Integer, PurgeFence> next =
                 isQuarantining() || purgeStore.hasUnappliedWrites() || !purgeStore.isWritable()
                         ? null
@@ -227,7 +229,7 @@ final class FenceJournal {
             fences.promiseStarted(p, purgedFence, /* isInternal= */ false);
             write(
                     List.of(new Mutation.PromiseFence(p, purgedFence)),
-                    new PendingWrite(Kind.PROMISE, null, 0, p, purgedFence),
+                    new PendingWrite(Kind.PROMISE, /* requester= */ null, /* id= */ 0, p, purgedFence),
                     event.out());
             event.out().count(MetricEvent.PURGE_OVERRULED);
         }
@@ -249,6 +251,7 @@ final class FenceJournal {
             int p = each.getKey();
             Retry retry = retries.get(p);
             boolean paused = retry != null && event.nanos() - retry.retryNanos < 0;
+            // A joining node that accepts nothing yet removes its old data with its first promise, which comes first.
             if (!paused && !fences.acceptsNothing(p) && !isWriting(p)) {
                 if (purgeStore.isFindingOwnVersions(p) && purgeStore.holds(p)) {
                     return each;
@@ -291,7 +294,7 @@ final class FenceJournal {
     private boolean quarantine(int p, PurgeFence purgedFence, EventContext event) {
         Topology topology = event.cluster().view().topology();
         boolean holds = purgeStore.holds(p);
-        List<Mutation> minted = holds ? purgeStore.ownVersionsToKeep(p) : List.of();
+        List<Mutation> ownVersions = holds ? purgeStore.ownVersionsToKeep(p) : List.of();
         PurgeStore.HintDrops hints = purgeStore.hintDrops(p, purgedFence, /* keepOwnVersions= */ true);
         if (!hints.complete()) {
             dropHintsFirst(p, hints, event.out());
@@ -299,7 +302,7 @@ final class FenceJournal {
         }
         // Before anything is removed, the partition must be marked incomplete, so that this node's answers stop
         // counting for reads. A settled owner needs the marker even if it holds nothing.
-        if (minted == null || ((holds || topology.settled().owns(self, p)) && !purgeStore.prepareQuarantine(p))) {
+        if (ownVersions == null || ((holds || topology.settled().owns(self, p)) && !purgeStore.prepareQuarantine(p))) {
             return false;
         }
         boolean owns = topology.owns(self, p);
@@ -308,13 +311,16 @@ final class FenceJournal {
         if (holds) {
             // Only an owner takes over the purged fence; NONE leaves it as it is.
             logEntry.add(new Mutation.QuarantinePartition(p, owns ? purgedFence : PurgeFence.NONE));
-            logEntry.addAll(minted);
+            logEntry.addAll(ownVersions);
         } else if (owns) {
             // A purge without keys only raises the purged fence.
             logEntry.add(new Mutation.Purge(p, purgedFence, List.of()));
         }
         fences.quarantining(p, purgedFence);
-        write(logEntry, new PendingWrite(Kind.QUARANTINE, null, 0, p, purgedFence), event.out());
+        write(
+                logEntry,
+                new PendingWrite(Kind.QUARANTINE, /* requester= */ null, /* id= */ 0, p, purgedFence),
+                event.out());
         return true;
     }
 
@@ -324,7 +330,10 @@ final class FenceJournal {
      */
     private void dropHintsFirst(int p, PurgeStore.HintDrops hints, Effects out) {
         if (!hints.mutations().isEmpty()) {
-            write(hints.mutations(), new PendingWrite(Kind.DROP_HINTS, null, 0, p, PurgeFence.NONE), out);
+            write(
+                    hints.mutations(),
+                    new PendingWrite(Kind.DROP_HINTS, /* requester= */ null, /* id= */ 0, p, PurgeFence.NONE),
+                    out);
         }
     }
 
@@ -344,6 +353,7 @@ final class FenceJournal {
         if (!fences.acceptsNothing(p) || isWriting(p)) {
             return false;
         }
+        // The disk has this promise already, as after a restart during the join. So nothing here is older.
         if (!fences.isUnpromised(p, fence)) {
             fences.accept(p, fence);
             return false;
@@ -365,7 +375,7 @@ final class FenceJournal {
         if (holds) {
             logEntry.add(new Mutation.QuarantinePartition(p));
         }
-        write(logEntry, new PendingWrite(Kind.FIRST_PROMISE, null, 0, p, fence), out);
+        write(logEntry, new PendingWrite(Kind.FIRST_PROMISE, /* requester= */ null, /* id= */ 0, p, fence), out);
         return true;
     }
 
@@ -387,7 +397,7 @@ final class FenceJournal {
         if (!isWriting(partition) && purgeStore.isWritable()) {
             write(
                     List.of(new Mutation.Purge(partition, purgedFence, List.of())),
-                    new PendingWrite(Kind.PURGED_FENCE, null, 0, partition, purgedFence),
+                    new PendingWrite(Kind.PURGED_FENCE, /* requester= */ null, /* id= */ 0, partition, purgedFence),
                     out);
         }
         return false;

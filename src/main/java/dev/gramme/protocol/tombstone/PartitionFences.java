@@ -129,6 +129,8 @@ public final class PartitionFences implements PurgeFences {
             return;
         }
         State state = states[partition];
+        // A promise that is not durable yet was reported to nobody, so no purge can rest on it: compare with the stored
+        // one. A purge that is being dealt with already is not noted again.
         if (purgedFence.isNewerThan(state.stored) && purgedFence.isNewerThan(state.quarantining)) {
             missed.merge(partition, purgedFence, PurgeFence::max);
         }

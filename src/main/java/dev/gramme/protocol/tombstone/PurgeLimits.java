@@ -31,7 +31,10 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
     private static final int MIN_STUB_AFTER_MILLIS = 2_000;
     private static final int MAX_STUB_AFTER_MILLIS = 120_000;
 
-    /** An age that nothing reaches: this node does not purge. */
+    /**
+     * An age that nothing reaches: this node does not purge. It is small enough for arithmetic with times not to
+     * overflow.
+     */
     static final long NEVER = Long.MAX_VALUE / 4;
 
     public static final PurgeLimits DEFAULT = new PurgeLimits(DEFAULT_AGE_MILLIS, 600_000, 50);

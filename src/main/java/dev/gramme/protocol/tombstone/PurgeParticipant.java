@@ -119,6 +119,8 @@ final class PurgeParticipant {
         if (!mayAsk || partition >= settled.partitions() || !settled.owns(self, partition)) {
             return refusal(ask, ReplicaStatus.NOT_OWNER);
         }
+        // An incomplete replica confirms nothing, so that there is no purge while it is being rebuilt. It still tells
+        // its fences, or a ring change would have to wait for the rebuild.
         if (purgeStore.isIncomplete(partition) && !asksForFence) {
             return refusal(ask, ReplicaStatus.INCOMPLETE);
         }
@@ -135,7 +137,7 @@ final class PurgeParticipant {
     }
 
     private static PurgeReply.Keys refusal(PurgeRequest.Ask ask, ReplicaStatus status) {
-        return new PurgeReply.Keys(ask.id(), status, PurgeFence.NONE, PurgeFence.NONE, 0, List.of());
+        return new PurgeReply.Keys(ask.id(), status, PurgeFence.NONE, PurgeFence.NONE, /* bootId= */ 0, List.of());
     }
 
     private void raise(Awaited asked, long bootId, EventContext event) {
@@ -220,8 +222,10 @@ final class PurgeParticipant {
         if (journal.isWriting(partition) || fences.isUnpromised(partition, commit.fence())) {
             return;
         }
+        // The leader repeats a commit whose reply was lost or slow. The purge is done, so only answer.
         if (commit.fence().isAtMost(fences.purgedFence(partition))) {
-            sender.send(from, new PurgeReply.Done(commit.id(), ReplicaStatus.OK, commit.fence(), true));
+            sender.send(
+                    from, new PurgeReply.Done(commit.id(), ReplicaStatus.OK, commit.fence(), /* committed= */ true));
         } else if (purgeStore.isWritable()) {
             Effects out = event.out();
             commit.keys().forEach(key -> out.count(MetricEvent.KEY_COLLECTED));
@@ -229,7 +233,10 @@ final class PurgeParticipant {
         }
     }
 
-    /** Whether a node outside the ring may keep hints of the partition, as far as this owner knows. */
+    /**
+     * Whether a node outside the ring may keep hints of the partition, as far as this owner knows. None does if the
+     * last purge had the same nodes: each has then promised that it keeps no hint, and non-members get no new ones.
+     */
     boolean mayNonMembersKeepHints(int partition, ClusterView view) {
         return !view.nonMembers().isEmpty()
                 && participantHashes.getOrDefault(partition, 0L) != PurgeRoundNodes.hash(view);

@@ -93,6 +93,7 @@ final class PurgePass {
         return pace;
     }
 
+    /** Only a pass that keeps finding keys counts as work for the pace, by which it hurries or slows writers down. */
     void purged(int keys, EventContext event) {
         if (isFindingKeys()) {
             pace.reclaimed(keys, event.nanos());
@@ -187,6 +188,8 @@ final class PurgePass {
         if (page != null) {
             pagesWithoutKeys = page.keys().isEmpty() ? Math.min(QUIET_PAGES, pagesWithoutKeys + 1) : 0;
         }
+        // While the page was being read, the rounds may have been given up, or this node may have ceased to lead the
+        // partition. The page is then dropped.
         if (rounds.awaitsPage(taken.purge, settled)) {
             rounds.add(page, taken.purge, event);
         }

@@ -194,6 +194,7 @@ final class PurgeRound {
                         participantsHash,
                         fence,
                         purgedFence,
+                        // Only owners have confirmed keys, so only they must still be in the same boot.
                         owner == null ? 0 : owner.bootId(),
                         isInternal && view.understands(member, Formats.INTERNAL_PURGES));
             }

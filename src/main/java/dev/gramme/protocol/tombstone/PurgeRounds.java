@@ -48,7 +48,10 @@ final class PurgeRounds {
      */
     private final Map<Integer, PurgeFence> highestFences = new HashMap<>();
 
-    /** By partition, the fence of this leader's last round, until the next one begins. Used only for lookups. */
+    /**
+     * By partition, the fence of this leader's last round, until the next one begins, which may take its direct
+     * successor. Used only for lookups.
+     */
     private final Map<Integer, PurgeFence> committedFences = new HashMap<>();
 
     /** The members that have purges disabled, and about which a warning was logged. */
@@ -169,6 +172,7 @@ final class PurgeRounds {
         }
         boolean committed = round.step() == PurgeRound.Step.COMMITTED;
         highestFences.merge(purge.partition, round.highestFence(), PurgeFence::max);
+        // A round of which the owners have confirmed no key had nothing to purge, and is not reported as a failure.
         if (round.keys() > 0) {
             event.out().count(committed ? MetricEvent.COLLECTION_COMMITTED : MetricEvent.COLLECTION_GIVEN_UP);
             event.out()

@@ -56,7 +56,9 @@ final class PurgeWitnesses {
     /** By partition, like the other maps. */
     private final SortedMap<Integer, Inquiry> inquiries = new TreeMap<>();
 
+    /** The last purge of this boot. Unlike the purged fence on the disk, it can't stem from a restored snapshot. */
     private final SortedMap<Integer, PurgeFence> carriedOut = new TreeMap<>();
+
     private final SortedMap<Integer, Overruled> overruled = new TreeMap<>();
 
     /** The partitions of which this node had nothing when it started. */
@@ -109,6 +111,7 @@ final class PurgeWitnesses {
         for (Inquiry inquiry : inquiries.values()) {
             if (inquiry.request.id() == purgeStatus.id()) {
                 inquiry.answers.put(from, purgeStatus.knowledge());
+                // Report the purge as missed again, so that it is judged with this answer at the end of the event.
                 fences.observe(inquiry.request.partition(), /* fence= */ PurgeFence.NONE, inquiry.request.fence());
             }
         }
@@ -141,9 +144,12 @@ final class PurgeWitnesses {
                 >= 2) {
             return Decision.KEEP;
         }
+        // An owner that is up has yet to answer, and may be the second one that has missed the purge.
         if (silent.stream().anyMatch(view::mayAnswer)) {
             return Decision.WAIT;
         }
+        // An owner that has carried the purge out in its present boot proves that all members had promised it. A
+        // promise on one disk proves less, because that disk may be the one from another time. So it takes two.
         if (answers.contains(Knowledge.CARRIED_OUT) || Collections.frequency(answers, Knowledge.PROMISED) >= 2) {
             return Decision.QUARANTINE;
         }

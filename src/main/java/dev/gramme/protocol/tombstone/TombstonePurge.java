@@ -176,6 +176,8 @@ public final class TombstonePurge {
 
     public void handle(NodeId from, PurgeRequest request, EventContext event) {
         Consumer<EventContext> handle = at -> run(at, () -> participant.handle(from, request, bootId, at));
+        // An owner must look at the state of each proposed key. Another thread loads them first, so that the loop does
+        // not wait for the disk.
         if (request instanceof PurgeRequest.Ask ask
                 && ask.partition() < event.cluster().view().ring().partitions()
                 && event.cluster().owns(self, ask.partition())) {
@@ -207,6 +209,7 @@ public final class TombstonePurge {
 
     /** Call this at the end of each event, in which another node may have mentioned a purge unknown to this one. */
     public void eventEnded(EventContext event) {
+        // The first event runs in any case, so that the parts learn the topology and begin to ask for fences.
         if (topology == null || fences.hasMissedPurges()) {
             run(event, () -> journal.quarantineOutdatedData(event));
         }

@@ -58,20 +58,21 @@ final class HandoffBeforeDrop {
     private Progress progress(int partition, PurgeFence promisedFence) {
         Progress progress = progressByPartition.get(partition);
         return progress == null || !progress.promisedFence.equals(promisedFence)
-                ? new Progress(promisedFence, null, false)
+                ? new Progress(promisedFence, /* after= */ null, /* complete= */ false)
                 : progress;
     }
 
     /** Creates hints for the next page. Returns false if this node can't accept hints or use its disk now. */
     boolean handOffPage(int partition, EventContext event) {
         PurgeFence promisedFence = event.cluster().purgeFences().promisedFence(partition);
+        // This node is joining and has made no promise yet, so it must not keep hints with this old a fence.
         if (promisedFence.isOlderThan(event.cluster().purgeFences().minimumHintFence(partition))
                 || !transferStore.takesHandoffs()) {
             return false;
         }
         Progress progress = progress(partition, promisedFence);
         int pageBytes = event.cluster().view().serves(self) ? PAGE_BYTES : OUTSIDE_PAGE_BYTES;
-        TransferStore.Page page = transferStore.page(partition, progress.after, null, pageBytes);
+        TransferStore.Page page = transferStore.page(partition, progress.after, /* until= */ null, pageBytes);
         if (page == null || !transferStore.storeHints(page.entries(), promisedFence, event)) {
             return false;
         }

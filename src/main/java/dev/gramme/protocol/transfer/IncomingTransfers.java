@@ -162,7 +162,7 @@ public final class IncomingTransfers {
             } else if (sources.isEmpty()) {
                 // This node already owns the partition, and all other owners are removed by force. There is nobody to
                 // copy from, and its own replica is no worse than before.
-                event.out().partitionReceived(id, partition, 0, 0);
+                event.out().partitionReceived(id, partition, /* keys= */ 0, /* bytes= */ 0);
             } else {
                 SourceSelection selection = new SourceSelection(
                         sources,
@@ -193,7 +193,7 @@ public final class IncomingTransfers {
         long loss = incomplete.lossOf(partition);
         if (lossCheck.decide(partition, event) && loss == incomplete.lossOf(partition)) {
             PartitionTransfer.markReceived(self, partition, loss, incomplete, event);
-            event.out().partitionReceived(id, partition, 0, 0);
+            event.out().partitionReceived(id, partition, /* keys= */ 0, /* bytes= */ 0);
         } else {
             queue.add(partition);
         }
@@ -277,7 +277,10 @@ public final class IncomingTransfers {
         return pulls.contains(id);
     }
 
-    /** Whether one source of the partition has been copied, so that the pages bring only what that one lacked. */
+    /**
+     * Whether one source of the partition has been copied, so that the pages bring only what that one lacked. A change
+     * stream may not have seen those writes, and then needs notices for them.
+     */
     public boolean isAtFurtherSource(int partition) {
         return active.get(partition) instanceof PartitionTransfer transfer && !transfer.isAtFirstSource();
     }

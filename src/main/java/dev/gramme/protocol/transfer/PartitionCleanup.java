@@ -167,7 +167,10 @@ public final class PartitionCleanup {
         event.out().count(MetricEvent.PARTITION_DROPPED);
     }
 
-    /** Whether an owner that is up has yet to receive a hint of the partition, or no owner is up to set the pace. */
+    /**
+     * Whether an owner that is up has yet to receive a hint of the partition, or no owner is up. The next page waits
+     * for that, or the whole partition would pile up here as hints.
+     */
     private boolean awaitsDelivery(int partition, ClusterState clusterState) {
         if (!hints.hasAny(partition)) {
             return false;

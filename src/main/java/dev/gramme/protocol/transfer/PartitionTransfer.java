@@ -253,6 +253,8 @@ final class PartitionTransfer {
             retrySoon(event);
             return false;
         }
+        // A page without keys that is not the last one does not say where to continue. Accepting it would repeat the
+        // same request without a pause.
         boolean nothingNew = page.entries().isEmpty() && !page.complete();
         fences(event).observe(partition, page.fence(), page.purgedFence());
         if (page.purgedFence().isNewerThan(fences(event).promisedFence(partition))) {

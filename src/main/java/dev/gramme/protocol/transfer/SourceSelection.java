@@ -91,6 +91,8 @@ final class SourceSelection {
         if (replacement.isEmpty()) {
             return false;
         }
+        // Only an incomplete source is replaced by all remaining owners, and only all of them together make up for
+        // incomplete pages.
         acceptsIncomplete = reason == ReplicaStatus.INCOMPLETE;
         sources = replacement;
         refusals = 0;

@@ -114,6 +114,10 @@ public final class TransferSource {
         return event.cluster().view().topology().restoresReplicas() ? recoveryBudget : backgroundBudget;
     }
 
+    /**
+     * Until this node has checked whether its disk was rolled back, a partition that looks complete may lack writes,
+     * and the new owner would inherit the gap. So requests wait for that check too.
+     */
     private boolean mayRead(EventContext event) {
         return event.cluster().view().isDiskChecked()
                 && readsInFlight < DiskReads.MAX_PAGES_OF_TASK
@@ -249,7 +253,7 @@ public final class TransferSource {
             bytes += StateCodec.sizeHint(entry.state());
             if (!pull.digestsOnly() && bytes > 2L * maxBytes && !entries.isEmpty()) {
                 // A large state gets a page of its own, because messages are limited too.
-                return new TransferStore.Page(entries, false);
+                return new TransferStore.Page(entries, /* complete= */ false);
             }
             entries.add(
                     pull.digestsOnly() ? new Message.KeyState(entry.key(), entry.digest(), VersionSet.EMPTY) : entry);
@@ -258,6 +262,6 @@ public final class TransferSource {
     }
 
     private static Message.StatesPage refused(long id, ReplicaStatus status) {
-        return new Message.StatesPage(id, status, List.of(), false);
+        return new Message.StatesPage(id, status, List.of(), /* complete= */ false);
     }
 }

@@ -55,7 +55,10 @@ public final class BatchDelivery implements Watcher.Sink {
 
     /** The most events in the next batch. */
     private int limit;
-    /** How many events of the last failed batch are still to be delivered. The limit grows only after them. */
+    /**
+     * How many events of the last failed batch are still to be delivered. The limit grows only after them, because the
+     * bad event may be among them, and a larger batch would fail again.
+     */
     private int suspects;
 
     private boolean isInFlight;
@@ -90,6 +93,8 @@ public final class BatchDelivery implements Watcher.Sink {
                 return handled;
             }
             FailedAttempt failed = classify(reply);
+            // The handler is unavailable for any batch, or a single event is left. Only in other cases can halving
+            // help.
             if (batch.size() > 1 && failed.failure != Failure.UNAVAILABLE) {
                 suspects = batch.size();
                 limit = Math.ceilDiv(batch.size(), 2);
@@ -113,6 +118,7 @@ public final class BatchDelivery implements Watcher.Sink {
         return reply;
     }
 
+    /** A timeout ends the command, so even a short {@code --give-up} leaves a slow handler time to answer. */
     private Duration timeout() {
         return giveUp.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : giveUp;
     }

@@ -43,6 +43,7 @@ final class ChangesJson {
                     while (parser.nextToken() == JsonToken.START_OBJECT) {
                         events.add(read(parser));
                     }
+                    // The loop also ends at an element that is no object. Such a list is not what a node sends.
                     hasChanges = parser.currentToken() == JsonToken.END_ARRAY;
                 } else if (name.equals("next")) {
                     next = parser.getText();
@@ -67,6 +68,7 @@ final class ChangesJson {
             do {
                 JsonToken token = parser.currentToken();
                 depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+                // The value inside the event may have a field of the same name, at a greater depth.
                 if (depth == 1
                         && token == JsonToken.VALUE_STRING
                         && parser.currentName().equals("position")) {

@@ -87,6 +87,7 @@ public final class ShardReader {
         }
     }
 
+    /** Parses all positions only to check them, so that an incomplete answer is repeated instead of being saved. */
     private ShardRead.Events changes(String position, boolean withValues) {
         ShardRead.Events page = ChangesJson.parse(api.changes(position, withValues));
         page.events().forEach(event -> parse(event.position()));
@@ -140,6 +141,7 @@ public final class ShardReader {
 
     private ObjectNode forLambda(ObjectNode record, String arn, String after) {
         record.put("eventSourceARN", arn);
+        // Lambda spells these two fields in lower case, unlike GetRecords.
         if (record.get("userIdentity") instanceof ObjectNode identity) {
             identity.set("principalId", identity.remove("PrincipalId"));
             identity.set("type", identity.remove("Type"));

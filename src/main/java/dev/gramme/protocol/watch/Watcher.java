@@ -43,7 +43,10 @@ public final class Watcher {
          */
         int deliver(List<StreamEvent> events);
 
-        /** Whether a handler may still be at work, so that a successor must wait for the lease to expire. */
+        /**
+         * Whether a handler may still be at work, so that the next instance of the command must wait until this one's
+         * claim on the saved positions (its lease) has expired.
+         */
         default boolean isInFlight() {
             return false;
         }
@@ -71,6 +74,8 @@ public final class Watcher {
     private final List<String> positions;
     private long left;
     private int openShards;
+
+    /** Why a shard of an ended stream could not be read to its end. It is reported instead of that end. */
     private @Nullable String loss;
 
     /** @param count the most events to deliver */
@@ -143,6 +148,7 @@ public final class Watcher {
      */
     private @Nullable Outcome lose(int index, String reason) {
         Shard shard = reader.shardOf(positions.get(index));
+        // The shard belongs to the present stream. Without other shards, the plain keyword is advice enough.
         if (host.startOf(shard) instanceof Position start) {
             return new Outcome.Gone(
                     reason, positions.size() == 1 ? ShardReader.START : positionsWith(index, start.text()));

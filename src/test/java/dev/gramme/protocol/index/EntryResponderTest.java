@@ -63,7 +63,7 @@ class EntryResponderTest {
         nodes.deliver(
                 nodes.ids.getFirst(),
                 asked,
-                new IndexRequest(1, EntryRequests.rings(NoPurges.cluster(nodes.view())), List.of(item)));
+                new IndexRequest(1, EntryRequests.hashOfRings(NoPurges.cluster(nodes.view())), List.of(item)));
 
         assertThat(answers).map(IndexReply.Answer::isDone).containsExactly(flaw == Flaw.NONE);
         assertThat(nodes.held(asked, entry).isEmpty()).isEqualTo(flaw != Flaw.NONE);

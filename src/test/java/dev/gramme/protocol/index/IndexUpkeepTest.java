@@ -48,7 +48,7 @@ class IndexUpkeepTest {
         nodes.deliver(
                 owner,
                 lagging,
-                new IndexRequest(1, EntryRequests.rings(NoPurges.cluster(nodes.view())), List.of(doubt)));
+                new IndexRequest(1, EntryRequests.hashOfRings(NoPurges.cluster(nodes.view())), List.of(doubt)));
         nodes.pass(1_000);
 
         assertThat(entries()).hasSize(1);

@@ -46,7 +46,8 @@ class LateEntriesTest {
     private void deliver(EntryState state) {
         IndexRequest.Item item =
                 new IndexRequest.Item(0, nodes.ring.partitionOf(ENTRY), ENTRY, state.toVersionSet(), PurgeFence.NONE);
-        IndexRequest request = new IndexRequest(1, EntryRequests.rings(NoPurges.cluster(nodes.view())), List.of(item));
+        IndexRequest request =
+                new IndexRequest(1, EntryRequests.hashOfRings(NoPurges.cluster(nodes.view())), List.of(item));
         nodes.ids.forEach(node -> nodes.deliver(owner, node, request));
     }
 }

@@ -23,7 +23,9 @@ public final class ChainPolicy {
      */
     public record Link(int merges, long addedBytes, long liveBytes) {}
 
-    /** The next file follows the first {@code keptFiles} of the chain. */
+    /**
+     * The next file follows the first {@code keptFiles} of the chain, and replaces the rest. With 0, it is a full copy.
+     */
     public record Next(int keptFiles, int merges) {}
 
     private ChainPolicy() {}
@@ -36,10 +38,10 @@ public final class ChainPolicy {
 
     public static Next next(List<Link> chain) {
         if (isOvergrown(chain)) {
-            return new Next(0, 0);
+            return new Next(/* keptFiles= */ 0, /* merges= */ 0);
         }
         if (chain.size() < MAX_FILES) {
-            return new Next(chain.size(), 0);
+            return new Next(chain.size(), /* merges= */ 0);
         }
         // The chain has too many files. The next one replaces those at its end that were merged as often as the last,
         // but never the full copy.

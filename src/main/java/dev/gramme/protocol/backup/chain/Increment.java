@@ -33,7 +33,10 @@ public final class Increment {
     private final Map<StateKind, IndexChanges> piece = new LinkedHashMap<>();
     private int changesInPiece;
 
-    /** @param before only its ticks change, so it can be used for another attempt afterwards */
+    /**
+     * @param before the states of the chain so far. Those that turn up are ticked off in it, and nothing else changes,
+     *     so it can be used for another attempt
+     */
     public Increment(StateIndex before, int partitions) {
         this.before = before;
         this.added = before.another();
@@ -82,6 +85,8 @@ public final class Increment {
     public Result finish(BitSet leaves, int merges, Consumer<List<IndexChanges>> pieces) {
         Totals totals = new Totals(before);
         before.forEachOpen(gone -> {
+            // This state has not turned up. That proves it gone only if its leaf was read: the other leaves are
+            // unchanged.
             if (leaves.isEmpty() || leaves.get(gone.leaf())) {
                 changesOf(gone.kind(), pieces).remove(gone);
                 totals.add(gone, -1);

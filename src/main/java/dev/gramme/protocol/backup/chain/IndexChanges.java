@@ -74,6 +74,7 @@ public final class IndexChanges {
                 continue;
             }
             for (int leaf = 0; removed.remaining() > 0; ) {
+                // The limit keeps the sum of the distances within the tree.
                 leaf += removed.count("leaf", MerkleTree.LEAVES - 1 - leaf);
                 index.remove(leaf, removed.int64("hash"));
             }

@@ -104,6 +104,7 @@ public final class StateIndex {
         count(entry, 1);
     }
 
+    /** States of one kind mostly come in a row, so remembering the last one saves a lookup. */
     private int numberOf(StateKind kind) {
         if (kinds.isEmpty() || !kinds.get(lastKind).equals(kind)) {
             lastKind = kindNumbers.computeIfAbsent(kind, first -> kinds.size());
@@ -114,7 +115,10 @@ public final class StateIndex {
         return lastKind;
     }
 
-    /** Leaves are of similar size, and are mostly filled one after the other. So few of them have to grow. */
+    /**
+     * An outgrown buffer is never freed, so growing wastes memory. Leaves are of similar size and are mostly filled in
+     * order, so a leaf gets room for a quarter more than the one before it has, and seldom grows again.
+     */
     private void makeRoom(int leaf) {
         LongBuffer full = entries[leaf];
         int size = sizes[leaf];

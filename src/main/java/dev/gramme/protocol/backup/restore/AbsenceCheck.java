@@ -65,6 +65,7 @@ public final class AbsenceCheck {
         context.out().send(from, new Message.ReplicaPutReply(request.id(), status));
     }
 
+    /** An incomplete replica may have lost the keys, and an unreadable one (null) may have them. */
     private boolean lacksAll(int partition, List<Key> keys, ClusterState cluster) {
         return keys.stream()
                 .allMatch(key -> cluster.partitionOf(key) == partition
@@ -94,6 +95,7 @@ public final class AbsenceCheck {
         }
 
         private void count(boolean isYes) {
+            // After a no, the caller has its result, and must not hear of the remaining answers.
             if (missing > 0) {
                 missing = isYes ? missing - 1 : 0;
                 if (missing == 0) {

@@ -88,6 +88,7 @@ public final class BackedUpTransactions {
         }
         for (TransactionStatus.Release release : stored.status().releases()) {
             Content content = release.action().content();
+            // A release without content only drops the lock of a key that the transaction does not write.
             if (content != null) {
                 Dot dot = release.action().lock();
                 writes.computeIfAbsent(release.key(), key -> new ArrayList<>())
@@ -147,6 +148,7 @@ public final class BackedUpTransactions {
         }
     }
 
+    /** Whether the backup's version of a key is from before the transaction's write, which it therefore lacks. */
     private static boolean precedes(Version found, Version written) {
         return !found.dot().equals(written.dot()) && RestoredVersions.writtenTime(found) < written.time();
     }

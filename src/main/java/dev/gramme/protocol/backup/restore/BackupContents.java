@@ -96,6 +96,8 @@ public final class BackupContents {
     BucketProperties needs(String name, int replicas) {
         BucketProperties bucket =
                 declared.getOrDefault(name, BucketProperties.builder(name).build());
+        // Only an empty bucket can become strong. If the backup has strong values alone, that happened while it ran.
+        // With plain values too, the strong ones may stem from an older version's restore, so the manifest decides.
         boolean isStrong = withStrongValues.contains(name) && !withPlainValues.contains(name);
         return bucket.restoredAs(name)
                 .policy(isStrong ? ConflictPolicy.STRONG : bucket.policy())

@@ -108,6 +108,7 @@ final class BucketComparison {
 
     private void refuse(BucketProperties wanted, BucketProperties present) {
         String name = wanted.bucket();
+        // The policies conflict, but the backup has no values of this bucket, so nothing is lost without it.
         if (!backup.hasValues(name)) {
             findings.leaveOut(name);
             return;
@@ -144,6 +145,7 @@ final class BucketComparison {
         return Indexes.of(all);
     }
 
+    /** Notes a stream that is on in the backup and off in the cluster, unless the bucket is left out. */
     private void noteStream(String name) {
         BucketProperties backedUp = backup.declared().get(name);
         BucketProperties present = target.buckets().get(name);

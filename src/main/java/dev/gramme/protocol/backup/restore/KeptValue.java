@@ -44,6 +44,7 @@ public record KeptValue(Key key, Reason reason) {
         }
         List<Bytes> backedUp = values(keyState.state(), policy, wallMillis);
         List<Bytes> shown = values(found, policy, wallMillis);
+        // This comes first, because a revived key shows the backup's values, and would pass the next test unreported.
         if (!shown.isEmpty() && isDeletedWithout(keyState.state(), found, policy, wallMillis)) {
             return Optional.of(new KeptValue(keyState.key(), Reason.REVIVED));
         }

@@ -26,6 +26,8 @@ public sealed interface PartitionChoice {
         if (!wantsOnlyLost && (outdated.isEmpty() || lost.isEmpty())) {
             return outdated.isEmpty() ? new All() : new Outdated(outdated);
         }
+        // Either the operator wants only the lost partitions, or the backup is too old for some while others are lost.
+        // Then only the lost ones must be restorable.
         List<Integer> refused = lost.stream().filter(outdated::contains).toList();
         return refused.isEmpty() ? new OnlyLost(lost) : new Outdated(refused);
     }

@@ -43,8 +43,12 @@ final class RestoreCheck {
         ClusterState cluster = began.cluster();
         long now = began.now().wallMillis();
         List<Version> values = restore.state().unexpired(now).values();
+        // A strong value is missing if the restore would still replace what the read has found. Another value is
+        // missing if the key's context does not cover it, unless its state was deliberately not merged (ReusedDots).
         boolean isMissing = cluster.policy(key) == ConflictPolicy.STRONG
-                ? !values.isEmpty() && RestoredVersions.replaces(restore, StrongKeyMachine.versionOf(found), false, now)
+                ? !values.isEmpty()
+                        && RestoredVersions.replaces(
+                                restore, StrongKeyMachine.versionOf(found), /* isSuccessor= */ false, now)
                 : !values.stream().allMatch(value -> found.context().covers(value.dot()))
                         && !ReusedDots.areIn(found, keyState.state());
         // If tombstones were purged since the backup, a missing value may have been deleted after its restore, and have

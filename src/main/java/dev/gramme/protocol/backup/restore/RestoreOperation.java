@@ -76,7 +76,9 @@ public final class RestoreOperation {
         /** The states to merge in one write, once no key is {@link #unread}. */
         final SortedMap<Key, Message.KeyState> merged = new TreeMap<>();
 
-        /** Starts at 1, as {@link #openParts} does. */
+        /**
+         * The keys that must still be read, or found absent, before the merge. Starts at 1, as {@link #openParts} does.
+         */
         int unread = 1;
         /** Starts at 1 for the request itself, so that it is not answered before all its parts have begun. */
         int openParts = 1;
@@ -155,12 +157,15 @@ public final class RestoreOperation {
         }
         Optional<Rejection> rejection = Admission.rejectionOfLists(cluster);
         for (Message.KeyState each : keyStates) {
+            // A member's version is too old for documents with appended elements, so it could not get this state.
             if (rejection.isPresent() && DocumentState.hasLists(each.state())) {
                 return new RestoreOutcome(
                         Failure.UNAVAILABLE,
                         "the backup has appended elements, and "
                                 + rejection.get().reason());
             }
+            // The restore makes the bucket strong first, but this node may not have heard of that yet. It would merge
+            // the state like a plain one, past the key's consensus. So the client must try again.
             if (each.state().register() != null && cluster.policy(each.key()) != ConflictPolicy.STRONG) {
                 String detail = "the bucket " + each.key().bucket() + " is strong in the backup, but not at this node";
                 return new RestoreOutcome(Failure.UNAVAILABLE, detail);
@@ -176,7 +181,7 @@ public final class RestoreOperation {
         context.out().count(MetricEvent.OUTDATED_REFUSED);
         String detail = "tombstones of partition " + outdated
                 + " were purged since these records were read, or are about to be: the records may hold deleted values";
-        return new RestoreOutcome(null, true, detail);
+        return new RestoreOutcome(/* failure= */ null, /* outdated= */ true, detail);
     }
 
     private void store(Page page, List<Message.KeyState> keyStates, EventContext context) {
@@ -195,7 +200,7 @@ public final class RestoreOperation {
         }
         unread.forEach((partition, states) -> {
             if (unread.size() > MAX_ABSENCE_CHECKS) {
-                readUnlessAbsent(page, states, false);
+                readUnlessAbsent(page, states, /* areAbsent= */ false);
             } else {
                 List<Key> keys = states.stream().map(Message.KeyState::key).toList();
                 absenceCheck.ask(partition, keys, context, areAbsent -> readUnlessAbsent(page, states, areAbsent));
@@ -284,6 +289,7 @@ public final class RestoreOperation {
                 .anyMatch(version -> !version.dot().equals(Register.NEVER_WRITTEN));
     }
 
+    /** Whether an owner's version is new enough to restore a strong key by consensus. */
     private static boolean hasProposer(Key key, ClusterState cluster) {
         return cluster.view().topology().settled().owners(cluster.partitionOf(key)).stream()
                 .anyMatch(owner -> cluster.view().understands(owner, Formats.RESTORES));
@@ -334,6 +340,7 @@ public final class RestoreOperation {
         // its own anyway, so leave it out.
         Action.Restore restore = new Action.Restore(
                 Register.withoutPreConsensusHistory(keyState.state()),
+                // A transaction status is no value that a client could have deleted. HIGHEST passes every purge.
                 BackupContents.isOfClient(key) ? fence : PurgeFence.HIGHEST,
                 page.options.isForeign());
         int sizeBytes = StateCodec.sizeHint(keyState.state());
@@ -357,7 +364,7 @@ public final class RestoreOperation {
             // action, which keeps the present version if that is later than the backup's.
             coordinator.put(
                     written -> ended.accept(outcomeOf(key, written)),
-                    new PutCommand(key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT)
+                    new PutCommand(key, CausalContext.EMPTY, /* seenTime= */ 0, restore, RequestOptions.DEFAULT)
                             .withMode(Preconditions.NONE),
                     context);
         }

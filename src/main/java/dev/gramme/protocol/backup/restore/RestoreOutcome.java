@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  *     is no failure, because a restore does not overwrite
  */
 public record RestoreOutcome(@Nullable Failure failure, boolean outdated, String detail, List<KeptValue> kept) {
-    public static final RestoreOutcome RESTORED = new RestoreOutcome(null, false, "");
+    public static final RestoreOutcome RESTORED = new RestoreOutcome(/* failure= */ null, /* outdated= */ false, "");
 
     public static RestoreOutcome restored(List<KeptValue> kept) {
-        return new RestoreOutcome(null, false, "", List.copyOf(kept));
+        return new RestoreOutcome(/* failure= */ null, /* outdated= */ false, "", List.copyOf(kept));
     }
 
     public RestoreOutcome(@Nullable Failure failure, boolean outdated, String detail) {
@@ -30,7 +30,7 @@ public record RestoreOutcome(@Nullable Failure failure, boolean outdated, String
     }
 
     public RestoreOutcome(Failure failure, String detail) {
-        this(failure, false, detail);
+        this(failure, /* outdated= */ false, detail);
     }
 
     public boolean isRestored() {

@@ -123,6 +123,7 @@ public final class RestorePlan {
         } else {
             BucketProperties copy = only.copyOf(original);
             BucketProperties present = target.buckets().get(copy.bucket());
+            // A bucket without properties of its own exists all the same if it has values.
             Optional<Boolean> isTaken = present == null ? target.hasValues(copy.bucket()) : Optional.of(true);
             if (isTaken.isEmpty()) {
                 findings.differences.add(
@@ -140,6 +141,8 @@ public final class RestorePlan {
                 StoredTable.byName(target.buckets()).get(Objects.requireNonNullElse(only.newName(), only.name()));
         if (only.newName() == null) {
             new TableComparison(target, returnsDeleted, findings).compare(original, present);
+            // The table was deleted after the backup. Among many tables that is only worth a note, but here nothing
+            // would be restored. So the comparison's note becomes an obstacle.
             if (Findings.LEFT_OUT.equals(findings.detours.get(original.bucket().bucket()))) {
                 findings.differences.add(findings.notes.removeLast() + ". Or restore it with --as"
                         + (present == null ? " " + only.name() : " under a new name"));
@@ -228,7 +231,8 @@ public final class RestorePlan {
     }
 
     /**
-     * Returns the states to send for a page of the backup, in the order of their keys.
+     * Returns the states to send for a page of the backup, in the order of their keys. Keys that get their values from
+     * a transaction status are left out, and sent as {@link #completions(int, int)}.
      *
      * @param partitions the number of partitions in the backup
      */

@@ -25,7 +25,7 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
      * @param values the number of clients' keys with a value; null in backups of older versions
      */
     public record Size(long states, @Nullable Long values) {
-        /** Returns the number to compare with that of the other backup. */
+        /** Returns the number to compare with that of the other backup: values only if both have counted them. */
         public long comparedWith(Size other) {
             return values == null || other.values == null ? states : values;
         }
@@ -66,6 +66,7 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
             return isOfOtherClusterThan(later) || size.hasCollapsedTo(later.size);
         }
 
+        /** A backup of all members can stand in for one of any single node, but not the other way round. */
         private boolean isAsGoodAs(Backup other) {
             return (scope.equals(other.scope) || isOfAllMembers)
                     && isGood
@@ -123,7 +124,7 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
                 .filter(each -> each.isGood && each.scope.equals(all.getLast().scope))
                 .toList();
         Set<String> names = new TreeSet<>();
-        Size largestKept = new Size(0, null);
+        Size largestKept = new Size(/* states= */ 0, /* values= */ null);
         for (int i = good.size() - 1; i > 0; i--) {
             Backup before = good.get(i - 1);
             Backup after = good.get(i);
@@ -137,6 +138,7 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
         return names;
     }
 
+    /** Both clocks must agree, so that a single one that jumps ahead can't expire every backup. */
     private boolean isOld(Backup backup, Backup newest) {
         return backup.ended.plus(age).isBefore(newest.ended)
                 && backup.endedLocally.plus(age).isBefore(newest.endedLocally);

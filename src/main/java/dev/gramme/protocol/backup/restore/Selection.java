@@ -24,14 +24,15 @@ public record Selection(
 
     /**
      * Returns the properties of a table's copy. Its bucket's name ends with a number, which is raised until no deleted
-     * table has had that name in the target cluster.
+     * table has had that name in the target cluster. The cluster would treat the copy in such a bucket as deleted.
      */
     BucketProperties copyOf(Table original, RestorePlan.Target target) {
         Table copy = original.copyAs(Objects.requireNonNull(newName), wallMillis);
         SortedMap<String, BucketProperties> taken = new TreeMap<>();
         while (true) {
             String bucket = TableBuckets.next(copy.name(), copy.isAlwaysWritable(), taken, wallMillis);
-            BucketProperties properties = TableBuckets.properties(bucket, copy, false, target.replicas());
+            BucketProperties properties =
+                    TableBuckets.properties(bucket, copy, /* isEmpty= */ false, target.replicas());
             if (!target.isDeletedTable(bucket).orElse(false)) {
                 return properties;
             }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * the other cluster only if it was {@link #REPLACED}.
  */
 public enum Succession {
+    /** The chosen backup's cluster was restored from the other one, and has taken its place. */
     REPLACED,
     /** The new cluster may lack the other one's data. */
     NOT_RESTORED,
@@ -34,6 +35,8 @@ public enum Succession {
             Retention.Backup other,
             List<Retention.Backup> known,
             @Nullable Restores restores) {
+        // The chosen cluster has a backup before the other's, or the other has one after the chosen backup. So their
+        // backups alternate, and neither has simply followed the other.
         boolean alternate = known.stream()
                 .anyMatch(each -> (isOfSameCluster(each, chosen) && isBefore(each, other))
                         || (isOfSameCluster(each, other) && isBefore(chosen, each)));
@@ -43,6 +46,8 @@ public enum Succession {
         if (restores == null) {
             return NOT_RESTORED;
         }
+        // If the other cluster made a backup after the restore began, it was still running, and may have later data.
+        // That is harmless only if this very backup was restored too.
         return restores.includesLast || other.ended().toEpochMilli() <= restores.began.toEpochMilli()
                 ? REPLACED
                 : CONCURRENT;

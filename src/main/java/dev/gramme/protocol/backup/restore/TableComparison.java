@@ -40,7 +40,10 @@ final class TableComparison {
         if (wanted.bucket().policy() == ConflictPolicy.STRONG) {
             findings.strong.add(bucket);
         }
-        // Whether to treat the backup's table as deleted; empty if the cluster does not tell.
+        // Whether to treat the backup's table as deleted; empty if the cluster does not tell. There is no need to ask
+        // if the table is still in the same bucket, or if the operator wants its items in its successor anyway. Without
+        // an answer, a missing table is simply created, but an existing one could get items that were deleted on
+        // purpose.
         Optional<Boolean> isDeleted =
                 isInPlace || (present != null && returnsDeleted) ? Optional.of(false) : target.isDeletedTable(bucket);
         if (isDeleted.isEmpty() && present != null) {

@@ -45,6 +45,8 @@ public final class UnverifiedLeaves {
         UnverifiedLeaves differing = new UnverifiedLeaves(partitions);
         for (long[] owner : owners) {
             for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
+                // 0 means that the backup has no key in the leaf, so there is nothing to read back, whatever the owner
+                // has.
                 if (backedUp[leaf] != 0 && owner[leaf] != backedUp[leaf]) {
                     differing.leaves.set(leaf);
                 }

@@ -34,7 +34,9 @@ import org.jspecify.annotations.Nullable;
  * with its next step. A loop has at most one snapshot at a time. Not thread-safe.
  */
 public final class LoopSnapshot {
-    /** The snapshot of a backup that sends no step for so long is given up. */
+    /**
+     * Each step renews the snapshot's <em>lease</em> for this long, so that a backup that has died frees its memory.
+     */
     public static final int LEASE_MILLIS = 20_000;
 
     private static final String LOST_DATA = "partitions are being rebuilt";
@@ -181,6 +183,7 @@ public final class LoopSnapshot {
         }
     }
 
+    /** A decided status that is replaced counts like one that is stored: its transaction was writing until now. */
     private void beforeWrite(Mutation.SetState set, Supplier<VersionSet> before) {
         if (state != State.CONFIRMED
                 && (Sweep.isDecision(set.key(), set.state()) || Sweep.isDecision(set.key(), before.get()))) {

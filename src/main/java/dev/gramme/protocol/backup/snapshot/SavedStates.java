@@ -53,8 +53,9 @@ final class SavedStates {
         long bytes = 0;
         for (Message.KeyState keyState : page.keyStates()) {
             if (bytes > MAX_PAGE_BYTES) {
-                return new BackupPage(true, keyStates, false);
+                return new BackupPage(/* states= */ true, keyStates, /* complete= */ false);
             }
+            // Null: the key has not changed since the cut. Empty: it did not exist then, and is left out.
             VersionSet saved = states.get(keyState.key());
             if (saved == null) {
                 keyStates.add(keyState);
@@ -69,6 +70,6 @@ final class SavedStates {
             keyStates.add(new Message.KeyState(
                     page.keyStates().getLast().key(), StateDigest.of(NEVER_WRITTEN), NEVER_WRITTEN));
         }
-        return new BackupPage(true, keyStates, page.complete());
+        return new BackupPage(/* states= */ true, keyStates, page.complete());
     }
 }

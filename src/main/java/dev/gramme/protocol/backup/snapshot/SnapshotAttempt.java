@@ -112,6 +112,8 @@ public final class SnapshotAttempt {
      * @param contributors for each partition, the owners that the backup has read
      */
     public Optional<Rejection> verify(Members members, List<List<String>> contributors) {
+        // All participants must still have their snapshots, not only a majority: the states of one that has dropped out
+        // are already merged into the backup.
         int read = participants.size();
         return step(members, SnapshotStep.KEEP).size() == read && hasMajorities(contributors)
                 ? Optional.empty()

@@ -18,7 +18,7 @@ public record SnapshotReply(Optional<Rejection> obstacle, long ringVersion, int 
     static final String RING_CHANGES = "the ring is changing";
 
     public static SnapshotReply failed(String obstacle) {
-        return new SnapshotReply(Rejection.of(obstacle), 0, 0);
+        return new SnapshotReply(Rejection.of(obstacle), /* ringVersion= */ 0, /* majority= */ 0);
     }
 
     /**

@@ -28,7 +28,9 @@ public final class BackupSources {
     private final SortedMap<NodeId, String> refused = new TreeMap<>();
     private final SortedSet<NodeId> absent = new TreeSet<>();
     private final boolean isOfOneNode;
-    /** Whether a member has a later ring that the named node does not know, and may have removed it by force. */
+    /**
+     * Whether a member has a later ring than the named node knows. That ring may have removed the named node by force.
+     */
     private final boolean hasLaterRing;
 
     /** @param answering all nodes that have answered, including the named one */
@@ -100,7 +102,10 @@ public final class BackupSources {
         return isOfOneNode;
     }
 
-    /** Includes a former owner that has not seen the end of the change yet, because its hints point to its replica. */
+    /**
+     * Includes a former owner that has not seen the end of the change yet. Some of its hints hold no state and only
+     * refer to its replica, so the backup gets those writes only by reading that.
+     */
     List<NodeId> owners(int partition) {
         return accepted.values().stream()
                 .filter(node ->
@@ -116,6 +121,7 @@ public final class BackupSources {
                 .toList();
     }
 
+    /** Returns the members that do not own the partition, but may hold the only copy of a write to it. */
     List<NodeId> handingOff(int partition) {
         return accepted.values().stream()
                 .filter(node -> node.handsOff().contains(partition))
@@ -126,7 +132,8 @@ public final class BackupSources {
     /**
      * Whether these replicas overlap every majority of the partition's owners. Half of them are enough, unless some
      * member has a later ring. The named node's half may then have been removed by force and have missed all writes
-     * since, so it takes a majority.
+     * since, so it takes a majority. In a proposed ring, a replica that is still being filled counts too: it has the
+     * writes that it has acknowledged, and the earlier ones come from the settled ring.
      */
     boolean areEnough(int partition, Map<NodeId, ReplicaCondition> conditions) {
         return count(settled, partition, conditions, ReplicaCondition.INTACT)
@@ -143,6 +150,7 @@ public final class BackupSources {
         return Math.max(1, Math.ceilDiv(ring.ownersPerPartition(), 2));
     }
 
+    /** Counts the owners whose replicas are in the condition {@code worst} or a better one. */
     private static long count(
             Ring ring, int partition, Map<NodeId, ReplicaCondition> conditions, ReplicaCondition worst) {
         return ring.owners(partition).stream()

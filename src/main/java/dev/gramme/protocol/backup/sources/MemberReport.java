@@ -36,6 +36,7 @@ public record MemberReport(
         return settled.lists(node) || (target != null && target.members().containsKey(node));
     }
 
+    /** A node that has not seen the end of a change yet has the new ring as its target, and is a source too. */
     boolean uses(Ring ring) {
         return ring.equals(settled) || Objects.equals(ring, target);
     }

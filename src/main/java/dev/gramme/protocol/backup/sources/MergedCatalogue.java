@@ -16,6 +16,7 @@ public final class MergedCatalogue {
 
     /** Returns the next buckets of a member, including those of deleted tables; empty after the last. */
     public static List<BucketProperties> page(Catalogue catalogue, String after) {
+        // tailMap includes its bound, so pass the lowest name above the last one.
         List<BucketProperties> next = catalogue.tailMap(after + '\0').list(Catalogue.Kind.ANY, "", PAGE_BUCKETS);
         int count = 0;
         for (int bytes = 0; count < next.size() && bytes < PAGE_BYTES; count++) {

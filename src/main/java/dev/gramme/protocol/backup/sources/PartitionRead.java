@@ -29,6 +29,8 @@ public final class PartitionRead {
     private final int partition;
     private final boolean readsEveryOwner;
     private final int attempt;
+
+    /** The members that this attempt leaves out, because they have missed a purge and may hold deleted values. */
     private final Set<NodeId> outdated;
 
     private final Set<NodeId> asked = new TreeSet<>();
@@ -42,7 +44,7 @@ public final class PartitionRead {
 
     /** @param readsEveryOwner for snapshots, because owners that agree now may have differed when these were taken */
     public PartitionRead(BackupSources sources, int partition, boolean readsEveryOwner) {
-        this(sources, partition, readsEveryOwner, 1, Set.of());
+        this(sources, partition, readsEveryOwner, /* attempt= */ 1, Set.of());
     }
 
     private PartitionRead(
@@ -109,7 +111,10 @@ public final class PartitionRead {
         return ofPages.compareTo(Objects.requireNonNull(conditions.get(owner))) > 0;
     }
 
-    /** Notes that an owner has not delivered its root or its states. Returns whether another one has the same. */
+    /**
+     * Notes that an owner has not delivered its root or its states. Its replica still counts as long as another owner
+     * with the same root can deliver them, unless every owner must be read. Returns whether it still counts.
+     */
     public boolean failed(NodeId owner) {
         failed.add(owner);
         if (readsEveryOwner) {
@@ -157,7 +162,10 @@ public final class PartitionRead {
                 .toList();
     }
 
-    /** Whether the members should be looked up again, because one may have restarted or the ring may have changed. */
+    /**
+     * Whether the members should be looked up again, because one may have restarted or the ring may have changed. A
+     * complete read that lacks only members that were absent from the start would gain nothing.
+     */
     public boolean deservesSecondTry() {
         return !isComplete() || !sources.absent().containsAll(incomplete());
     }
