@@ -95,6 +95,7 @@ final class ActorCounters implements DotSource {
     /** @throws StoreBrokenException if the block is used up and the next one can't be reserved now */
     private Dot mint(Counter counter) {
         long next = counter.last.incrementAndGet();
+        // Checked after the increment: either close() has saved this counter, or this thread sees the flag.
         Invariants.check(!isClosed, "no dot is minted after the last counters were saved for the next boot");
         while (next > counter.reserved) {
             reserveNow();
@@ -115,8 +116,10 @@ final class ActorCounters implements DotSource {
     }
 
     /**
-     * Sets the last boot's actors aside, because the disk may be an image on which their counters have gone back. The
-     * provisional actor comes from the hint actor's {@link ActorLine}, which stays in order when the owner's resumes.
+     * Sets the last boot's actors aside after a clean shutdown, because the disk may be a restored image on which their
+     * counters have gone back. Until the other members have ruled that out ({@link #settle}), the node writes as a
+     * <em>provisional</em> actor. The provisional actor continues the hint actor's {@link ActorLine}. On the owner's
+     * line, its writes would look later than those that the old actor makes after it has resumed.
      */
     synchronized void suspend() {
         Counter provisional = renewed(hint);
@@ -158,6 +161,7 @@ final class ActorCounters implements DotSource {
     @Override
     public CausalContext suspendedDots() {
         Counter waiting = suspended;
+        // The new dot is never given to a write. It only marks the point up to which the actor has counted.
         return waiting == null ? CausalContext.EMPTY : CausalContext.of(mint(waiting));
     }
 
@@ -220,6 +224,7 @@ final class ActorCounters implements DotSource {
     /** Saves the last counters for the next start. No dot may be minted after that. */
     synchronized void close() throws IOException {
         isClosed = true;
+        // If the actor is still provisional, the members have not confirmed this disk, so the old one must not resume.
         settle(ActorReuse.RENEW);
         renewHintIfNeeded();
         directory.saveActors(new Actors(owner.actor, owner.last.get(), hint.actor, hint.last.get()));

@@ -38,7 +38,10 @@ final class FileWatch {
     private static final System.Logger LOG = System.getLogger(FileWatch.class.getName());
     private static final int INTERVAL_MILLIS = 2_000;
     static final int MAX_FAILED_ROUNDS = 15;
-    /** While their directory is unchanged, so many partition files take their turn in a round, to find truncations. */
+    /**
+     * While their directory is unchanged, a round checks only this many partition files. It must check some, because
+     * truncating a file does not change its directory.
+     */
     private static final int PARTITIONS_PER_ROUND = 16;
 
     private interface Check {
@@ -65,11 +68,14 @@ final class FileWatch {
     /** The segments that this class has sent to the quarantine, as long as the log still needs them. */
     private final Set<Path> lostSegments = new HashSet<>();
 
+    /** The directory of the partition files, as last seen. Deleting or replacing one of them changes it. */
     private @Nullable FileStamp partitionsStamp;
     /** In how many more rounds all partition files are checked. */
     private int fullRounds;
 
     private int nextPartition;
+
+    /** The consecutive rounds in which a repair has failed. */
     private int failedRounds;
 
     FileWatch(
@@ -101,7 +107,7 @@ final class FileWatch {
         ThreadShutdown.await(thread);
     }
 
-    /** A shutdown closes the files, after which a deleted one is gone. */
+    /** Checks once more, because a shutdown closes the files, and a deleted one can be copied back only while open. */
     void stopAfterLastCheck() {
         if (thread.isAlive()) {
             stop();
@@ -131,6 +137,9 @@ final class FileWatch {
         }
     }
 
+    /**
+     * Returns false once the node is stopping after a failure: repairs could then overwrite another process's files.
+     */
     private boolean ownsDirectory() throws IOException {
         if (!directory.isInPlace()) {
             stopNode("the data directory " + directory.root()
@@ -167,6 +176,7 @@ final class FileWatch {
 
     private void checkPartitions() throws IOException {
         FileStamp stamp = FileStamp.of(directory.partitionsDirectory());
+        // After a failed repair, all files are checked too, or this round could miss the file that is still lost.
         if (failedRounds > 0 || !Objects.equals(stamp, partitionsStamp)) {
             // Twice, because a second change within the resolution of the file system's clock leaves the same stamp.
             fullRounds = 2;
@@ -217,6 +227,7 @@ final class FileWatch {
     }
 
     private void repairLosses() throws IOException {
+        // After a failed round, the same losses are found again, and have been reported already.
         if (!losses.isEmpty() && failedRounds == 0) {
             report();
         }

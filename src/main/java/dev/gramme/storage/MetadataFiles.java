@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Small files that other parts of the node save in the data directory: the buckets' properties, the access keys, and
- * the ring. Their contents stay in memory too, so that the scrub (the background search for damage) can restore a
- * damaged file.
+ * the ring. Their contents stay in memory too, so that the scrub can restore a damaged file.
  */
 final class MetadataFiles {
     private static final System.Logger LOG = System.getLogger(MetadataFiles.class.getName());

@@ -93,7 +93,9 @@ public final class NodeStorage implements AutoCloseable {
      */
     public void persist(List<Mutation> mutations, PersistCallback done) {
         LogEntry logEntry = LogEntry.of(mutations);
-        // A delta is safe only if the key still has its base, so this is checked before the log entry is applied.
+        // A replay can apply a delta only to the state from which it was made, its base. A purge or a drop may have
+        // removed that since, and then the whole state is logged. Checked first, because applying the entry replaces
+        // the base.
         if (logEntry.hasDeltas()) {
             engine.checkpointer.deltasLogged(logEntry.states().stream()
                     .mapToLong(state -> state.bytes().length)
@@ -159,6 +161,7 @@ public final class NodeStorage implements AutoCloseable {
 
     /** After a clean shutdown, writes as a provisional actor until {@link #settleActor}. Call it before any write. */
     public void suspendActor() {
+        // After a crash, or in a copied directory, the node has new actors already.
         if (status().keepsActors()) {
             engine.actorCounters.suspend();
         }
@@ -257,6 +260,7 @@ public final class NodeStorage implements AutoCloseable {
 
     /** How many bytes this work has read from the files since the start. */
     public long readBytes(BackgroundWork work) {
+        // The scrub opens the files a second time, past the shared counters, and counts for itself.
         return work == BackgroundWork.SCRUB
                 ? scrub().status().bytes()
                 : backgroundReads().bytes(work);
@@ -295,7 +299,7 @@ public final class NodeStorage implements AutoCloseable {
         return engine.metadataFiles.loadEither("buckets-" + number);
     }
 
-    /** Saves this node's last automatic ring change, as {@link #saveBuckets} saves the buckets' properties. */
+    /** Saves this node's last automatic ring change, like {@link #saveBuckets} but without a second copy. */
     public void saveAutomaticChange(byte[] blob) {
         engine.metadataFiles.save("automatic-change", blob);
     }
@@ -305,7 +309,7 @@ public final class NodeStorage implements AutoCloseable {
         return engine.metadataFiles.load("automatic-change", () -> {});
     }
 
-    /** Saves the disk epochs by which rollbacks are detected, as {@link #saveBuckets} saves the buckets' properties. */
+    /** Saves the disk epochs by which rollbacks are detected, like {@link #saveBuckets} but without a second copy. */
     public void saveEpochs(byte[] blob) {
         engine.metadataFiles.save("marks", blob);
     }
@@ -315,7 +319,7 @@ public final class NodeStorage implements AutoCloseable {
         return engine.metadataFiles.load("marks", () -> {});
     }
 
-    /** Saves the access keys, as {@link #saveBuckets} saves the buckets' properties. */
+    /** Saves the access keys, like {@link #saveBuckets} but without a second copy. */
     public void saveAccessKeys(byte[] blob) {
         engine.metadataFiles.save("access-keys", blob);
     }
@@ -329,7 +333,7 @@ public final class NodeStorage implements AutoCloseable {
         return engine.metadataFiles.load("access-keys", onDamage);
     }
 
-    /** Saves the topology, as {@link #saveBuckets} saves the buckets' properties. */
+    /** Saves the topology, like {@link #saveBuckets} but without a second copy. */
     public void saveTopology(byte[] blob) {
         engine.metadataFiles.save(SavedRing.NAME, blob);
     }

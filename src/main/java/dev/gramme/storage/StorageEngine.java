@@ -130,6 +130,7 @@ final class StorageEngine {
                         replay)
                 .recover(needed.first());
         if (!result.damage().isEmpty()) {
+            // All partitions share the log, so the lost frames may have had writes to any of them.
             stores.incomplete().markAllDamaged();
             result.damage().forEach(this::dataDamaged);
         }
@@ -175,7 +176,8 @@ final class StorageEngine {
 
     /**
      * Why the log must stop writing for a moment, which slows clients down; null if it need not. It never pauses while
-     * a dropped partition or a checkpoint waits for its answer, because until then the memtables can't be emptied.
+     * a checkpoint depends on a queued entry, such as the drop of a partition: the memtables can't be emptied until the
+     * log has written that entry, so the pause would never end.
      */
     private @Nullable LogPause logPause() {
         // On a full disk, the memtables may not fit until deletes have freed space. Pausing the log would hold back
@@ -185,7 +187,10 @@ final class StorageEngine {
         return pause == null || stores.states().flusher().awaitsLog() ? null : pause;
     }
 
-    /** Under overload, when the paused log's queue or the memtables are full, not even deletes are admitted. */
+    /**
+     * A full disk still admits deletes, which free it. Overload (a paused log whose queue has overflowed, or full
+     * memtables) admits none, because tombstones take memory too.
+     */
     private AdmittedWrites admittedWrites() {
         if (!isWritable()
                 || log.isJammed()
@@ -245,6 +250,8 @@ final class StorageEngine {
         fileWatch.stopAfterLastCheck();
         stopThreads();
         boolean clean = writer.broken().isEmpty() && checkpointer.checkpoint(/* all= */ true, /* paced= */ false);
+        // A write that arrived during that checkpoint is only in memory. The next boot forgets it, and so must not
+        // continue with this actor.
         clean = clean && stores.unflushedBytes() == 0;
         writer.deleteSpares();
         stores.close();

@@ -22,8 +22,13 @@ public final class FilePause {
 
     private final int gapMillis;
     private final IntConsumer sleep;
+
+    /** Null until the node has set its budgets. There are no pauses until then. */
     private volatile @Nullable BackgroundBudget budget;
 
+    /**
+     * @param files how many files one pass of the thread may write
+     */
     public FilePause(int files) {
         this(files, millis -> LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis)));
     }
@@ -37,7 +42,12 @@ public final class FilePause {
         budget = given;
     }
 
-    /** Charges the budget, and waits until it allows more, or until {@code mayRest} turns false. */
+    /**
+     * Charges the budget, and waits until it allows more.
+     *
+     * @param mayRest false while the work is so far behind that clients' writes would soon wait for it. It then neither
+     *     pauses nor is charged
+     */
     public void afterBytes(long bytes, BooleanSupplier mayRest) {
         rest(bytes, 0, mayRest);
     }

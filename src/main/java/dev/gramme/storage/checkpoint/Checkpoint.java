@@ -135,6 +135,7 @@ final class Checkpoint {
         if (!writer.broken().isEmpty()) {
             return false;
         }
+        // A dropped partition may have no pending changes, so a choice by size could pass over it, and leave its file.
         boolean everything = all || flusher.hasDrops();
         Flushed flushed = flushFiles(everything ? allPartitions() : somePartitions(), nextSegment, paced);
         if (everything) {
@@ -199,8 +200,8 @@ final class Checkpoint {
 
     /**
      * Puts the fence of the partition's last purge into the checkpoint file before the partition's file forgets the
-     * purged keys. Otherwise a crash could leave neither the tombstones nor a trace of their purge. Returns false if
-     * the checkpoint file can't be written.
+     * purged keys. Otherwise a crash could leave neither the tombstones nor the fence, and the node would accept old
+     * values that they had deleted. Returns false if the checkpoint file can't be written.
      */
     private boolean savePurgedFence(int partition) {
         return !flusher.needsCheckpoint(partition) || writeCheckpointFileEarly();
@@ -236,6 +237,7 @@ final class Checkpoint {
                     pace.rest(start, bytes);
                 }
             } else if (flusher.isWritten(partition)) {
+                // Not chosen, but nothing is pending either, so this file need not keep old segments alive.
                 choice.written(partition, nextSegment);
             }
         }
@@ -284,6 +286,8 @@ final class Checkpoint {
     }
 
     private Flushed flush(int partition) {
+        // The removal of a dropped partition's file goes ahead even without room, because a full disk may be waiting
+        // for it.
         if (!flusher.removesFile(partition) && !space.mayFlush(flusher.bytes(partition))) {
             return Flushed.NO_ROOM;
         }

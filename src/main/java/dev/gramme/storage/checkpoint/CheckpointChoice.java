@@ -74,6 +74,7 @@ final class CheckpointChoice {
         long left = Arrays.stream(waiting).sum() / SHARE;
         BitSet chosen = new BitSet();
         for (int partition : byWaiting) {
+            // The second case is a seldom written partition. Without it, one small change would keep the whole log.
             if (left > 0 || firstNeeded[partition] < firstKept) {
                 chosen.set(partition);
                 left -= waiting[partition];

@@ -67,7 +67,11 @@ final class CheckpointFileWriter {
         restoreFences = stores.states().restoreFences().fsynced();
     }
 
-    /** Writes the checkpoint file with the data files as they are now, which still need the same segments. */
+    /**
+     * Writes the checkpoint file between or within checkpoints. It names the data files as they are now, and releases
+     * no log segment. It refuses if the log is broken, because the file could then record a drop whose fsync has
+     * failed.
+     */
     synchronized void rewrite() throws IOException {
         if (!log.broken().isEmpty()) {
             throw new IOException("the log has failed, and may lack what the mark would rely on");

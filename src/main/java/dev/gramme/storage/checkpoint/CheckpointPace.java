@@ -71,16 +71,20 @@ final class CheckpointPace {
 
     /**
      * Pauses after a file was written or deleted: as long as that took, up to {@link #LEAST_REST_NANOS}, and then until
-     * the budget is open. While memory does not call for the checkpoint, it is also spread over time.
+     * the budget is open. If nothing is waiting for the checkpoint, it also leaves a gap between files, so that the
+     * log's fsyncs don't queue behind hundreds of its own.
      *
      * @param startNanos when the file was begun
      */
     void rest(long startNanos, long writtenBytes) {
+        // On a nearly full disk, a pending write takes room twice, in the log and for its flush, until this checkpoint
+        // ends.
         if (!mayRest() || space.needsCheckpoint()) {
             return;
         }
         LockSupport.parkNanos(Math.min(System.nanoTime() - startNanos, LEAST_REST_NANOS));
         long cost = writtenBytes + BackgroundBudget.FSYNC_COST_BYTES;
+        // No gap if another thread waits for this checkpoint, or if the disk or the memory is waiting to be freed.
         if (waitingThreads.get() > 0 || space.isFull() || settings.mustWriteSome(waitingBytes())) {
             pause.afterBytes(cost, this::mayRest);
         } else {

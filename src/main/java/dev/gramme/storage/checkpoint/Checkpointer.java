@@ -28,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Checkpointer implements Runnable {
     private static final System.Logger LOG = System.getLogger(Checkpointer.class.getName());
+
+    /** The maximum <em>age</em>: the time since the last checkpoint of all files. */
     private static final int MAX_AGE_MILLIS = 300_000;
-    /** The maximum age if other parts of the node wait for a checkpoint, or if the disk is full. */
+    /** The maximum age while something {@linkplain #isAwaited waits} for a checkpoint of all files. */
     private static final int MAX_AGE_IF_AWAITED_MILLIS = 30_000;
     /** The maximum age of an awaited checkpoint while the memtables are small, which makes it cheap. */
     private static final int MAX_AGE_IF_QUIET_MILLIS = 5_000;
@@ -73,6 +75,10 @@ public final class Checkpointer implements Runnable {
     private volatile boolean stopping;
     private volatile boolean requested;
     private volatile long checkpoints;
+
+    /**
+     * The count of bytes that deletes and much smaller states have replaced, as the last checkpoint of all files began.
+     */
     private volatile long shrunkBytesAtFlush;
 
     /** @param checkpointed the segments that the files need, as the checkpoint file says */
@@ -115,7 +121,7 @@ public final class Checkpointer implements Runnable {
         return checkpoint.hasCheckpointFile();
     }
 
-    /** Requests a checkpoint now, however little waits in memory. */
+    /** Requests a checkpoint of all files now, however little waits in memory. */
     public void request() {
         requested = true;
         wake();
@@ -184,6 +190,8 @@ public final class Checkpointer implements Runnable {
     private synchronized boolean checkpointUnlessStopping() {
         boolean wasRequested = requested;
         boolean complete = !stopping && checkpoint(/* all= */ true, /* paced= */ false);
+        // The failed checkpoint has cleared a request that was meant for the checkpoints' thread, which must still see
+        // it.
         if (wasRequested && !complete) {
             request();
         }
@@ -252,6 +260,7 @@ public final class Checkpointer implements Runnable {
                 || space.needsCheckpoint()
                 || (ageMillis > awaitedMillis && isAwaited())
                 || (ageMillis > MAX_AGE_MILLIS && unflushed > 0)
+                // The minimum keeps a long quiet time from causing a checkpoint after every single write.
                 || settings.mustWriteAll(waiting, Math.min(ageMillis, quiet.millis()))) {
             return Due.ALL;
         }
@@ -299,6 +308,7 @@ public final class Checkpointer implements Runnable {
         try (var counted = stores.context().buffers().backgroundReads().of(BackgroundWork.CHECKPOINTS)) {
             complete = checkpoint.run(everything, paced);
         }
+        // A request that came during this checkpoint may be an urgent one, so the next must not pause either.
         if (!requested) {
             pace.setUrgent(false);
         }

@@ -19,9 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class HintCompaction {
     private static final System.Logger LOG = System.getLogger(HintCompaction.class.getName());
+
+    /** The file is rewritten when it is this many times as large as its live data. */
     private static final double TIMES_WHEN_BUSY = 2;
 
-    /** A few hints are replaced all the time, and would be copied after each checkpoint. */
+    /** Higher for a small file: if a few hints are replaced all the time, each checkpoint would double it. */
     private static final double TIMES_WHEN_BUSY_AND_SMALL = 4;
 
     private static final int SMALL_BYTES = 8 << 20;
@@ -68,6 +70,7 @@ final class HintCompaction {
         }
     }
 
+    /** The new file needs room next to the old one, so a rewrite that would not fit is not due. */
     private boolean isDue(double times) {
         return hints.isWorthCompacting(times)
                 && hints.liveBytes() <= space.measure().rewriteRoom(space.isFull());

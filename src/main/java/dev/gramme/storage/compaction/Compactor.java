@@ -26,16 +26,16 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The thread that maintains the partition files: it merges SSTables, converts old files, and gives space
- * back by copying the live data to a new file. Checkpoints go on flushing meanwhile, also to the same file. An
- * <em>old</em> file has the B-tree of an earlier release.
+ * The thread that maintains the partition files: it merges SSTables, converts old files, and gives space back by
+ * rewriting files. Checkpoints go on flushing meanwhile, also to the same file. An <em>old</em> file has the B-tree of
+ * an earlier release.
  *
  * <p>A long task lets much smaller merges go first, in any file, so that SSTables do not pile up behind it.
  */
 public final class Compactor {
     private static final System.Logger LOG = System.getLogger(Compactor.class.getName());
 
-    /** While clients write, a file is copied if it is over twice as large as its live data and that frees 4 MiB. */
+    /** While clients write, a file is rewritten if it is over twice as large as its live data and that frees 4 MiB. */
     public static final SpaceLimit WHEN_BUSY = new SpaceLimit(2, 4 << 20);
 
     private static final SpaceLimit WHEN_QUIET = new SpaceLimit(1.5, 0);
@@ -46,10 +46,13 @@ public final class Compactor {
     /** On a full disk, even a few deletes must free their space. */
     private static final SpaceLimit WHEN_FULL = new SpaceLimit(1.005, 0);
 
-    /** A merge may interrupt a task that is so many times as large. */
+    /** A merge may interrupt a task that is at least this many times as large. */
     private static final int LONGER_TIMES = 4;
 
-    /** The interrupted task then does a quarter as much as that merge, up to this size, before it yields again. */
+    /**
+     * The interrupted task then does a quarter as much as that merge, up to this size, before it yields again.
+     * Otherwise a steady supply of small merges would starve it.
+     */
     private static final int MAX_TURN_BYTES = 64 << 20;
 
     private static final int SLEEP_MILLIS = 5_000;
@@ -165,6 +168,7 @@ public final class Compactor {
             retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
             return true;
         } catch (IOException | RuntimeException | Error failure) {
+            // Only the first failure until the next retry is logged, because a bad disk makes hundreds of files fail.
             if (failedBefore == 0) {
                 reportFailure(failure);
             }
@@ -216,6 +220,7 @@ public final class Compactor {
     private boolean next(SpaceLimit usual) throws IOException {
         DiskBudget budget = space.measure();
         boolean isFull = space.isFull();
+        // If there is more garbage than headroom, accept rewrites that free less, before writes have to be refused.
         boolean isShort = isFull || compaction.freeableBytes() > budget.headroom();
         SpaceLimit limit = isShort ? usual.orStricter(isFull ? WHEN_FULL : WHEN_SHORT) : usual;
         long mergeRoom = budget.mergeRoom(isFull);
@@ -233,8 +238,8 @@ public final class Compactor {
             pace.restAfterFile();
         } finally {
             postponed.set(task.partition(), !isDone);
-            pace.setSpace(/* isUrgent= */ false, 0);
-            pace.setTask(0, null);
+            pace.setSpace(/* isUrgent= */ false, /* tightnessNow= */ 0);
+            pace.setTask(/* dueSstables= */ 0, /* rewrite= */ null);
         }
         merges.incrementAndGet();
         return true;
@@ -247,12 +252,15 @@ public final class Compactor {
         private final PartitionCompaction.Task current;
         private final long bytes;
         private final long reservedBytes;
+
+        /** How much this task must still do before it yields to another merge: see {@link #MAX_TURN_BYTES}. */
         private long turnBytes;
 
         /**
          * @param task the outermost one, which began with {@code mergeRoom}
          * @param current the one that these steps belong to, of {@code bytes}
-         * @param reservedBytes the output of all unfinished merges. The disk's budget knows only that of a rewrite
+         * @param reservedBytes the output of all unfinished merges, which a further merge must leave room for. It omits
+         *     that of a rewrite, because the {@link DiskBudget} has subtracted that already
          */
         Steps(
                 PartitionCompaction.Task task,
@@ -311,6 +319,8 @@ public final class Compactor {
     private void adjustPace(PartitionCompaction.Task task, DiskBudget budget, long mergeRoom) {
         pace.setWaitingSstables(compaction.waitingSstables(mergeRoom, this::isEligible));
         pace.setTask(known.shape(task.partition()).dueDepth(), compaction.runningRewrite());
+        // Rewrites stop giving way to clients when the garbage is twice the headroom, or exceeds it on a nearly full
+        // disk. With pauses, they might not free it before writers have used up the headroom.
         boolean isShort = compaction.freeableBytes() / (space.tightness() > 0 ? 1 : 2) > budget.headroom();
         // A full node takes only deletes, which need not be slowed down.
         pace.setSpace(

@@ -19,9 +19,15 @@ import org.jspecify.annotations.Nullable;
  * slow clients down. Nor do the SSTables that are being merged, however long that takes.
  */
 final class MergePace {
+    /** With this backlog, merges stop pausing for clients. */
     private static final int HURRY_SSTABLES = MergePolicy.TIER_SSTABLES * 3 / 2;
+
+    /** Beyond this backlog, the log pauses for {@link #THROTTLE_PER_SSTABLE} of the time for each further SSTable. */
     private static final int THROTTLE_SSTABLES = 3 * MergePolicy.TIER_SSTABLES;
+
     private static final double THROTTLE_PER_SSTABLE = 0.025;
+
+    /** Below 1, so that writers slow down but never stop. */
     private static final double MAX_THROTTLE = 0.9;
     /** The log pauses for a part of each such period. */
     private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -59,6 +65,8 @@ final class MergePace {
      * @param rewrite null unless the task is a rewrite
      */
     void setTask(int dueSstables, @Nullable RunningRewrite rewrite) {
+        // A long merge must not pause while it leaves reads slow, although its SSTables don't count as waiting. Nor
+        // must a rewrite that is catching up with flushes, because each pause gives it more to catch up with.
         isTaskUrgent = dueSstables >= HURRY_SSTABLES || (rewrite != null && rewrite.isCatchingUp());
         rewriteThrottle = rewrite == null ? 0 : rewrite.throttle();
     }

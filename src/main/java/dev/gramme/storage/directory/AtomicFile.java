@@ -32,13 +32,14 @@ public final class AtomicFile {
      */
     public static synchronized void write(Path file, byte[] content) throws IOException {
         Path beside = file.resolveSibling(file.getFileName() + ".new");
+        // A crash may have left this name, or somebody may have put a link there. CREATE_NEW then refuses a new link.
         Files.deleteIfExists(beside);
         try (FileChannel channel = FileChannel.open(beside, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer[] parts = {ByteBuffer.wrap(content), ByteBuffer.wrap(trailer(content, content.length))};
             while (parts[1].hasRemaining()) {
                 channel.write(parts);
             }
-            channel.force(true);
+            channel.force(/* metaData= */ true);
         }
         Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         Path directory = file.toAbsolutePath().getParent();

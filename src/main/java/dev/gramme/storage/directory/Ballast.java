@@ -36,7 +36,10 @@ public final class Ballast {
         return file.toFile().length();
     }
 
-    /** Makes room for the files that a start writes, if there is none. */
+    /**
+     * Makes room for the files that a start writes, if there is none. It releases only half, because the program that
+     * has filled the disk may take that too, and the next start needs room again.
+     */
     void releaseForStart() throws IOException {
         if (disk.usableBytes(root) < START_BYTES / 4) {
             approach(bytes() / 2);

@@ -53,13 +53,19 @@ record CleanShutdownMarker(String inode, String changed, String born) {
         return ChronoUnit.MICROS.between(Instant.EPOCH.plusNanos(Long.parseLong(changed)), now);
     }
 
-    /** Whether nothing has happened to the file since {@code saved} was made of it. */
+    /**
+     * Whether nothing has happened to the file since {@link #text} returned {@code saved}. The birth time is left out,
+     * because not all JVMs report the same one.
+     */
     boolean matches(String saved) {
         List<String> parts = List.of(saved.split(SEPARATOR, -1));
         return !inode.isEmpty() && parts.size() == 3 && inode.equals(parts.get(0)) && changed.equals(parts.get(1));
     }
 
-    /** Whether {@code saved} was made of this file, though its owner or its permissions may have changed since. */
+    /**
+     * Whether {@code saved} was made of this file, though {@code chown} or {@code chmod} may have moved its change time
+     * since. The inode alone would not do, because a copy may get the same number; its birth time differs.
+     */
     boolean isSameFile(String saved) {
         List<String> parts = List.of(saved.split(SEPARATOR, -1));
         return matches(saved)

@@ -33,6 +33,8 @@ public final class ClonedDirectory {
         }
         try (FileChannel lock = DataDirectory.lock(root)) {
             DirectoryIdentity found = DataDirectory.readIdentity(root, DataDirectory.newLogSecret());
+            // An earlier start may have converted the directory already, and the flag is still set. If it belongs to a
+            // third cluster, opening it fails later.
             if (found == null || !found.cluster().equals(original)) {
                 return false;
             }

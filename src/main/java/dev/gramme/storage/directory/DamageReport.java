@@ -34,6 +34,10 @@ public final class DamageReport {
                 "Nothing is lost: this node has the contents in memory. The damaged file is kept in the quarantine.");
     }
 
+    /**
+     * @param sentence what is damaged, without a full stop
+     * @param consequence what the node does about it
+     */
     public void report(String sentence, String consequence) {
         LOG.log(System.Logger.Level.ERROR, "Damage found: {0}. {1}", sentence, consequence);
         synchronized (this) {
@@ -44,6 +48,7 @@ public final class DamageReport {
         onStatusChange.run();
     }
 
+    /** The first {@link #MAX_KEPT} findings. Later ones are only logged. */
     public synchronized List<String> found() {
         return List.copyOf(found);
     }

@@ -90,6 +90,8 @@ public final class DataDirectory implements AutoCloseable {
         this.stoppedMicros = stoppedMicros;
         this.isIdentityFromCopy = isIdentityFromCopy;
         this.identity = identity;
+        // Registers these files, so that they are restored if another program deletes them before they are next
+        // written.
         List.of("identity", IDENTITY_COPY, "checkpoint").forEach(this::smallFile);
     }
 

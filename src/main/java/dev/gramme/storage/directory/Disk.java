@@ -92,7 +92,7 @@ public interface Disk {
      */
     static void fsyncRealDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
+            channel.force(/* metaData= */ true);
         }
     }
 
@@ -130,7 +130,8 @@ public interface Disk {
 
         @Override
         public long usableBytes(Path directory) throws IOException {
-            // Finding the file store is slow, but only it tells an error from a full disk.
+            // File returns 0 both for an error and for a full disk. The file store tells them apart, but is slow to
+            // find.
             long bytes = directory.toFile().getUsableSpace();
             return bytes > 0 ? bytes : Files.getFileStore(directory).getUsableSpace();
         }
@@ -145,7 +146,10 @@ public interface Disk {
     record ChannelFile(FileChannel channel) implements LogFile {
         private static final int PAGE_BYTES = 4 << 10;
 
-        /** A long write makes Linux cache the file in large folios, and each later fsync would walk a whole one. */
+        /**
+         * Writes one page at a time. After a long write, Linux caches the file in large folios (groups of pages), and
+         * each later fsync of a small frame would have to walk a whole one.
+         */
         @Override
         public void writeZeros(int bytes, long position) throws IOException {
             ByteBuffer page = ByteBuffer.allocate(PAGE_BYTES);
@@ -164,7 +168,7 @@ public interface Disk {
 
         @Override
         public void fsync() throws IOException {
-            channel.force(false);
+            channel.force(/* metaData= */ false);
         }
 
         @Override

@@ -56,7 +56,10 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     /** A rebuild counts only if it used this epoch or a later one, because earlier ones may name other owners. */
     private volatile long firstRebuildEpoch;
 
-    /** The partitions whose last loss was only that the directory was copied. */
+    /**
+     * The partitions that were intact until the data directory was copied, as when a node moves to another machine, and
+     * have had no loss since.
+     */
     private final Set<Integer> copied = ConcurrentHashMap.newKeySet();
 
     private volatile IntConsumer onComplete = partition -> {};
@@ -141,6 +144,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         out.count(damaged.size());
         damaged.stream().sorted().forEach(out::count);
         out.list(copied.stream().filter(incomplete::get).sorted().toList(), out::count);
+        // The flag is optional: a file that ends before it means false.
         if (hasRejoined) {
             out.u8(1);
         }
@@ -157,7 +161,10 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         return losses.get(partition);
     }
 
-    /** Whether the partition has been incomplete ever since the node started, or since all were marked at once. */
+    /**
+     * Whether the partition has been incomplete ever since the node started, or since all were marked at once. The node
+     * is not ready until these are rebuilt. A single file that is damaged later does not affect its readiness.
+     */
     public boolean isAwaited(int partition) {
         return awaited.contains(partition) && isIncomplete(partition);
     }
@@ -194,6 +201,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
 
     @Override
     public synchronized void setDamaged(int partition, long loss, boolean isDamaged) {
+        // There was another loss since the caller looked, so its conclusion is outdated.
         if (lossOf(partition) != loss) {
             return;
         }
@@ -206,6 +214,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
                 rewrite();
             } catch (IOException failure) {
                 damaged.add(partition);
+                // The file may still have the flag, so the partition stays damaged even if this call was to clear it.
                 throw new UncheckedIOException(file + " could not be written", failure);
             }
         }
@@ -232,7 +241,10 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         markAllIncomplete();
     }
 
-    /** Sets {@link #hasRejoined} if the node holds data. The following {@link #markAllIncomplete} writes that. */
+    /**
+     * Call this when the node learns of a ring in which it is already a member. If it holds data, it may have accepted
+     * writes on its own, and this sets {@link #hasRejoined}. The following {@link #markAllIncomplete} writes that.
+     */
     public synchronized void rejoins(IntPredicate holds) {
         if (all(losses.length()).stream().anyMatch(holds)) {
             hasRejoined = true;
@@ -243,6 +255,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
 
     private void markIncomplete(BitSet more) {
         more.stream().forEach(partition -> {
+            // This is a real loss. The file still says that the partition was only copied, so force a write.
             if (copied.remove(partition)) {
                 certainlyListed.clear(partition);
             }

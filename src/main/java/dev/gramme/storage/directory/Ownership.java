@@ -16,6 +16,8 @@ final class Ownership {
             return Optional.empty();
         }
         Path file = Path.of(denied.getFile());
+        // The file could not be created, or can't be seen. The nearest directory above it is then the one that denies
+        // access.
         while (!Files.exists(file) && file.getParent() instanceof Path parent) {
             file = parent;
         }

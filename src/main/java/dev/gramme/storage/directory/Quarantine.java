@@ -32,8 +32,8 @@ public final class Quarantine {
     }
 
     /**
-     * Gives {@code file} a second name here, so that a new file can replace it in one step. Moves it if the file system
-     * has no links.
+     * Gives {@code file} a second name here, so that a new file can replace it in one step, and no crash finds its name
+     * missing. Moves it if the file system has no links.
      *
      * @return its new path
      */
@@ -71,6 +71,7 @@ public final class Quarantine {
         return target;
     }
 
+    /** Includes the root, because the quarantine directory itself may be new. */
     private void fsync() throws IOException {
         Disk.fsyncRealDirectory(root);
         Disk.fsyncRealDirectory(directory);

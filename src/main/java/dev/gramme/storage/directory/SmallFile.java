@@ -13,7 +13,7 @@ public final class SmallFile {
     private byte @Nullable [] content;
     /** Whether only the disk knows the content: at first, and after a failed write. */
     private boolean isInDoubt = true;
-    /** The file when it last had the right content. */
+    /** The file's attributes when it last had the right content. While they stay the same, it is not read again. */
     private @Nullable FileStamp verified;
 
     SmallFile(Path path) {

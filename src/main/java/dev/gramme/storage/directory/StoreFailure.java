@@ -34,6 +34,7 @@ public enum StoreFailure {
                 return UNAVAILABLE;
             }
             if (cause instanceof EOFException) {
+                // The disk works, but the file ends before a page that it refers to: it was truncated.
                 return DAMAGED;
             }
             if (cause instanceof MVStoreException store) {
@@ -51,9 +52,14 @@ public enum StoreFailure {
             // Without an IOException, MVStore itself refused: the store was closed, or is read-only.
             return disk ? UNWRITABLE : UNAVAILABLE;
         }
+        // Without an IOException, the bytes were read, and then failed a checksum or could not be decoded.
         return disk ? UNREADABLE : DAMAGED;
     }
 
+    /**
+     * Whether the access failed without saying anything about the file's contents. Opening a file throws the same
+     * exceptions for a missing permission as for a failing or full disk, so only the message tells these apart.
+     */
     private static boolean isRefusal(Throwable cause) {
         boolean named = cause instanceof FileSystemException || cause instanceof FileNotFoundException;
         return cause instanceof OutOfMemoryError

@@ -3,7 +3,8 @@
  *
  * <p><b>One node, one directory.</b> {@link DataDirectory} locks the directory and refuses one that belongs to another
  * node or cluster, was made for another number of partitions, or has a newer format. The file {@code identity} holds
- * all of that, and the node's two actors.
+ * all of that, and the node's two actors: one for the keys that it owns, and one for the writes that it takes as a
+ * fallback.
  *
  * <p><b>Is it the directory that this node left?</b> Only then may the node continue with its actors. A node that was
  * killed may have forgotten some of its own writes, and a copied directory may be in use twice. So a clean shutdown

@@ -87,6 +87,7 @@ public final class ByteArrayType extends BasicDataType<byte[]> {
 
     private static int crc(ByteBuffer buffer, int start, int end, int count) {
         CRC32C crc = new CRC32C();
+        // The count lies in the page's header, outside these bytes, so it is added to the checksum.
         crc.update(count);
         crc.update(count >>> 8);
         // Not slice(): the buffer may be at its limit while it is being written.

@@ -20,9 +20,9 @@ import java.util.TreeMap;
  * power failure a data file may hold parts of later versions. A start ignores these, and reads the changes from the
  * log.
  *
- * <p>It also keeps the fences. They contain a time, and a backup from before the <em>restore fence</em> is
- * refused, because it could bring deleted values back. Internal purges don't raise it, because they remove nothing that
- * a client wrote.
+ * <p>It also keeps each partition's purge fences, because the log segments that recorded them are deleted. The
+ * <em>restore fence</em> is the highest promised fence, apart from <em>internal</em> purges, which remove nothing that
+ * a client wrote. A backup from before its time is refused, because it could bring deleted values back.
  *
  * @param needed the log segments that may have something that the files do not
  * @param fileVersions by partition, the version of its file. The number of the hint file follows that of the last
@@ -43,14 +43,14 @@ public record CheckpointFile(
     private static final int FORMAT = 6;
     private static final int LAST_WITHOUT_RESTORE_FENCES = 5;
     /** The last format that has no block offsets, and that may omit valid files. */
-    private static final int LAST_WITHOUT_PLACES = 4;
+    private static final int LAST_WITHOUT_OFFSETS = 4;
     /** Has the first segment that any file needs, and not those of single files. */
     private static final int FIRST_RELEASED = 3;
 
     public static final CheckpointFile NONE = new CheckpointFile(
             new NeededSegments(1, new TreeMap<>()),
             new TreeMap<>(),
-            false,
+            /* namesAllFiles= */ false,
             new TreeMap<>(),
             new TreeMap<>(),
             new TreeMap<>());
@@ -59,7 +59,7 @@ public record CheckpointFile(
     public CheckpointFile withFiles(Collection<Integer> files) {
         SortedMap<Integer, StateFile.FileVersion> all = new TreeMap<>(fileVersions);
         files.forEach(file -> all.putIfAbsent(file, StateFile.FileVersion.UNKNOWN));
-        return new CheckpointFile(needed, all, true, purgedFences, promisedFences, restoreFences);
+        return new CheckpointFile(needed, all, /* namesAllFiles= */ true, purgedFences, promisedFences, restoreFences);
     }
 
     public void write(SmallFile file) throws IOException {
@@ -105,7 +105,7 @@ public record CheckpointFile(
                     new StateFile.FileVersion(
                             in.varint("a version"),
                             in.varint("a size"),
-                            format > LAST_WITHOUT_PLACES ? in.varint("a block") : 0));
+                            format > LAST_WITHOUT_OFFSETS ? in.varint("a block") : 0));
         }
         SortedMap<Integer, PurgeFence> purgedFences = readFences(in);
         SortedMap<Integer, PurgeFence> promisedFences = readFences(in);
@@ -113,9 +113,10 @@ public record CheckpointFile(
         return new CheckpointFile(
                 new NeededSegments(firstSegment, later),
                 fileVersions,
-                format > LAST_WITHOUT_PLACES,
+                format > LAST_WITHOUT_OFFSETS,
                 purgedFences,
                 promisedFences,
+                // Older formats don't tell internal purges apart, so every promise counts.
                 format > LAST_WITHOUT_RESTORE_FENCES ? readFences(in) : promisedFences);
     }
 

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Files are numbered by partition, and the hint file has the number Q. Thread-safe.
  */
 public final class CheckpointedVersions {
-    /** With more commits since the checkpointed version, their old pages would take much room. */
+    /**
+     * No page since the checkpointed version can be reused, so the file grows with each commit. After this many, the
+     * checkpoint file is written again, which releases those pages.
+     */
     private static final int MOST_COMMITS = 64;
 
     /**
@@ -50,9 +53,9 @@ public final class CheckpointedVersions {
     }
 
     /**
-     * Protects the checkpointed version of a data file from the next commit. The data file may not contain that
-     * version, because a rewrite has taken its place or an older release has written it. Then the checkpoint file is
-     * written first.
+     * Protects the checkpointed version of a data file from the next commit. If the data file lacks that version,
+     * because a rewrite has taken its place, or if an older release has not recorded where it lies, the checkpoint file
+     * is written first.
      *
      * @param number of the file, as in {@code checkpoint}
      */
@@ -85,6 +88,7 @@ public final class CheckpointedVersions {
             return !file.isCopy() && file.commits() < MOST_COMMITS;
         }
         long commits = file.fileVersion().version() - version.version();
+        // A negative count means that the file has lost its end, and with it the checkpointed version.
         return file.has(version) && commits >= 0 && commits < MOST_COMMITS;
     }
 }

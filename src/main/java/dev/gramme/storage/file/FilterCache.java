@@ -43,6 +43,7 @@ public final class FilterCache {
         long sequenceNumber = lock.writeLock();
         try {
             long left = arrayBytes - end % arrayBytes;
+            // A filter never spans two arrays, so skip the rest of this one if it does not fit.
             long position = left < filter.length ? end + left : end;
             int array = arrayOf(position);
             if (arrays[array].length == 0) {
@@ -68,6 +69,8 @@ public final class FilterCache {
     }
 
     public Answer ask(long handle, long token) {
+        // Without a lock, a concurrent add() may overwrite the filter during the probe, and a wrong ABSENT would hide a
+        // key. So the probe is repeated under the lock if there was one.
         long sequenceNumber = lock.tryOptimisticRead();
         Answer answer = probe(handle, token);
         if (lock.validate(sequenceNumber)) {

@@ -43,6 +43,7 @@ public final class HeldFile {
     public boolean isIntact() throws IOException {
         return FileStamp.of(path) instanceof FileStamp now
                 && Objects.equals(now.inode(), stamp.inode())
+                // Another program may have truncated the file, which keeps its inode.
                 && now.bytes() >= store.size();
     }
 

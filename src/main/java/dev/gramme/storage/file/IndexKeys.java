@@ -67,6 +67,8 @@ public final class IndexKeys {
 
     /** Returns where the sort key begins, in an index key that begins at {@code start}. */
     public static int startOfSortKey(byte[] bytes, int start) {
+        // The first zero ends the bucket. Of the later ones, those within the key are escaped as 0 255, and 0 1 ends
+        // it.
         int zero = StateKeys.indexOfZero(bytes, start);
         do {
             zero = StateKeys.indexOfZero(bytes, zero + 1);

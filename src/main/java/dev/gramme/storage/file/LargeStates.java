@@ -34,7 +34,10 @@ final class LargeStates {
         return id;
     }
 
-    /** Inserting a key rewrites the page of the preceding one, so this inserts the next id early, without a state. */
+    /**
+     * Inserts the next id now, without a state. Inserting a key makes MVStore rewrite the page of the preceding one,
+     * which in a later commit would write the last large state a second time.
+     */
     void seal() {
         if (nextId > 1) {
             states.put(new ByteWriter(8).int64(nextId).toBytes().array(), new byte[0]);

@@ -49,6 +49,7 @@ public final class LastCommit {
         if (lastSeen == 0) {
             throw new BrokenFileException(file, "is empty, or is not a partition file");
         }
+        // A header or footer has survived of a commit that is newer than any whole one.
         if (lastWhole < lastSeen) {
             throw lost(file);
         }

@@ -39,6 +39,7 @@ public record MemtableEntry(Slices slices) {
     /** As {@link #of}, but the entry of a large state refers to its values instead of copying them. */
     public static MemtableEntry sharing(@Nullable VersionSet state) {
         int size = HEADER_BYTES + (state == null ? 0 : StateCodec.sizeHint(state));
+        // A small state is encoded in this thread's buffer and then copied, which is cheaper than a list of slices.
         ByteWriter out = size <= SCRATCH_BYTES ? SCRATCH.get().clear() : new SliceWriter();
         if (state == null) {
             out.int64(0).u8(Visibility.HIDDEN.ordinal());

@@ -44,7 +44,7 @@ public final class ReadOnlyStoreFile extends StoreFile implements AutoCloseable 
         Map<String, Object> config = new HashMap<>();
         config.put("cacheSize", CACHE_MEGABYTES);
         ReadOnlyStoreFile opened = new ReadOnlyStoreFile(config, version.block(), openChannel(name, "r"));
-        opened.open(name, true);
+        opened.open(name, /* readOnly= */ true);
         try {
             opened.setSize(opened.channel.size());
         } catch (IOException failure) {
@@ -66,12 +66,16 @@ public final class ReadOnlyStoreFile extends StoreFile implements AutoCloseable 
     @Override
     public ByteBuffer readFully(@Nullable SFChunk chunk, long offset, int length) {
         lastOffset = offset;
+        // Headers and footers are read without a chunk, and their length is exact.
         return chunk == null || length < MIN_TRIMMED_BYTES
                 ? read(chunk, offset, length)
                 : readPage(chunk, offset, length);
     }
 
-    /** MVStore rounds the length of a page up by as much as half. The page's first field has the true one. */
+    /**
+     * Reads only the page itself, so that the scrub does not read its neighbours twice. MVStore asks for up to half as
+     * much again, because its pointers store a rounded length. The page's first field has the true one.
+     */
     private ByteBuffer readPage(SFChunk chunk, long offset, int maxLength) {
         int least = maxLength / 2;
         ByteBuffer first = read(chunk, offset, least);
@@ -91,12 +95,12 @@ public final class ReadOnlyStoreFile extends StoreFile implements AutoCloseable 
 
     @Override
     public void open(String name, boolean readOnly, char[] key) {
-        init(name, true);
+        init(name, /* readOnly= */ true);
     }
 
     @Override
     public ReadOnlyStoreFile open(String name, boolean readOnly) {
-        init(name, true);
+        init(name, /* readOnly= */ true);
         return this;
     }
 

@@ -5,13 +5,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The disk space that a rewrite in progress has taken, and will still take. Thread-safe. */
 public final class RewriteRoom {
+    /** Both are 0 while there is no rewrite. The disk's budget keeps {@code leftBytes} free for it. */
     public record Use(long writtenBytes, long leftBytes) {}
 
     private record Rewrite(Path path, long expectedBytes) {}
 
     private volatile @Nullable Rewrite running;
 
-    /** {@link #release} must follow, before the rewrite is renamed. */
+    /** {@link #release} must follow before the new file is renamed, or it would seem to need all its room again. */
     public void reserve(Path newPath, long expectedBytes) {
         running = new Rewrite(newPath, expectedBytes);
     }

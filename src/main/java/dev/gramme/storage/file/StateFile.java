@@ -63,7 +63,7 @@ public final class StateFile {
      * is missing.
      *
      * @param version grows with each commit, and when the file is compacted
-     * @param rows in the file's B-tree
+     * @param rows how many states the file's own B-tree has; 0 in a file of SSTables
      * @param block where in the file the version begins; 0 if that is not known
      */
     public record FileVersion(long version, long rows, long block) {
@@ -72,7 +72,8 @@ public final class StateFile {
 
         /**
          * Whether the file has lost something since it was at {@code least}. A later version is no loss: it was
-         * committed after {@code least} was noted.
+         * committed after {@code least} was noted. The same version with other rows is one, because damage to MVStore's
+         * own metadata can make the B-tree seem empty or older.
          */
         public boolean isShorterThan(FileVersion least) {
             return version < least.version || (version == least.version && rows != least.rows);
@@ -119,7 +120,7 @@ public final class StateFile {
                 // noted. Open the newest version instead. If the file is damaged, that shows again.
             }
         }
-        return open(file, name, 0, cacheMegabytes, pageBytes, map, buffers);
+        return open(file, name, /* block= */ 0, cacheMegabytes, pageBytes, map, buffers);
     }
 
     private static StateFile open(
@@ -147,7 +148,7 @@ public final class StateFile {
     public static @Nullable StateFile openReadOnly(Path file, ReadOnlyStoreFile bytes, String map) {
         try {
             MVStore store = bytes.openStore();
-            return store.hasMap(map) ? new StateFile(file, store, map, new WriteBuffers(), null) : null;
+            return store.hasMap(map) ? new StateFile(file, store, map, new WriteBuffers(), /* held= */ null) : null;
         } catch (RuntimeException damaged) {
             throw new BrokenFileException(file, "can't be opened: " + damaged.getMessage(), damaged);
         }
@@ -297,7 +298,10 @@ public final class StateFile {
         return store.getCurrentVersion();
     }
 
-    /** Lets an opening that knows no version find the last commit without a search. It fsyncs the file. */
+    /**
+     * Lets an opening find the last commit without MVStore's unreliable search. A rewrite needs this: after its rename,
+     * the checkpoint file still names a block of the original for a while. It fsyncs the file.
+     */
     public void pointHeaderAtLastCommit() {
         ((WritableStoreFile) store.getFileStore()).pointHeaderAtLastChunk();
     }
@@ -307,7 +311,7 @@ public final class StateFile {
         return store.getFileStore() instanceof WritableStoreFile written ? written.writtenBytes() : 0;
     }
 
-    /** Whether the file is too short to hold this version. True if the version's place is not known. */
+    /** Whether the file is too short to hold this version. True if an older release has not recorded its block. */
     public boolean endsBefore(FileVersion version) {
         return version.block() == 0
                 || checked(() -> ((StoreFile) store.getFileStore()).endsBeforeChunk(version.block()));
@@ -350,7 +354,7 @@ public final class StateFile {
         store.setVersionsToKeep(Math.toIntExact(since));
     }
 
-    /** Estimates the file's size without the pages that were replaced. */
+    /** Estimates the file's size without obsolete pages: the share of the file in chunks, times their live share. */
     public long liveBytes() {
         FileStore<?> inFile = store.getFileStore();
         return inFile.size() * inFile.getFillRate() / 100 * inFile.getChunksFillRate() / 100;

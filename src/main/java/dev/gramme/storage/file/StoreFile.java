@@ -43,6 +43,7 @@ abstract class StoreFile extends RandomAccessStore {
         try {
             return FilePath.get(name).open(mode);
         } catch (IOException failure) {
+            // An I/O error while opening counts as one at the first byte, so that it is retried like any failed read.
             throw StoreFailure.of(failure) == StoreFailure.UNREADABLE ? new ReadError(name, 0, 1, failure) : failure;
         }
     }
@@ -121,6 +122,7 @@ abstract class StoreFile extends RandomAccessStore {
         setLastChunk(last);
         // Reading the chunks adds them to those that the store knows.
         getChunksFromLayoutMap().forEach(chunk -> {});
+        // MVStore's own search would have rebuilt the list of free space, so do that here.
         clear();
         for (SFChunk chunk : getChunks().values()) {
             markUsed(chunk.block * BLOCK_BYTES, chunk.len * BLOCK_BYTES);
@@ -136,6 +138,7 @@ abstract class StoreFile extends RandomAccessStore {
             return readFully(channel, offset, length);
         } catch (MVStoreException failure) {
             StoreFailure kind = StoreFailure.of(failure);
+            // A read beyond the file's end is not remembered, because the disk has not failed: the bytes are not there.
             if (kind == StoreFailure.DAMAGED) {
                 throw failure;
             }

@@ -6,15 +6,19 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /**
- * The conventions for the rewrites by which data files are compacted. MVStore never changes a page in place, so a file
- * accumulates obsolete pages, which a rewrite leaves out.
+ * The conventions for <em>rewrites</em>, which copy the live data of a partition's file or of the hint file to a new
+ * file, and rename that over the original. MVStore never changes a page in place, so a file accumulates obsolete pages,
+ * which a rewrite leaves out.
  */
 public final class StoreRewrite {
     /** The suffix of a rewrite's file name. A start deletes those that a crash has left. */
     public static final String SUFFIX = ".new";
 
     /**
-     * The versions of an unfinished rewrite are negative, so that none can be mistaken for a version of the original.
+     * A rewrite counts its versions up from this one, and only its last commit continues those of the original. If the
+     * file later loses its end, MVStore opens one of the earlier commits, which has only part of the data. A positive
+     * version could pass for a complete state of the original; a negative one is always recognised as damage. Only the
+     * version number matters here.
      */
     public static final StateFile.FileVersion UNFINISHED = new StateFile.FileVersion(Integer.MIN_VALUE, 0, 0);
 
@@ -29,8 +33,8 @@ public final class StoreRewrite {
     }
 
     /** Whether a file is {@code times} as large as its live data, and a rewrite frees enough. */
-    public static boolean isWorthwhile(long bytes, long neededBytes, double times) {
-        return bytes > times * neededBytes && bytes - neededBytes >= LEAST_FREED_BYTES;
+    public static boolean isWorthwhile(long bytes, long liveBytes, double times) {
+        return bytes > times * liveBytes && bytes - liveBytes >= LEAST_FREED_BYTES;
     }
 
     /** Lets a rewrite continue, part by part. */

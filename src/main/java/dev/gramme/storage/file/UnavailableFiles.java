@@ -19,8 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The files that are unavailable but not known to be damaged, each with the reason and the remedy. Only the first file
  * with each remedy is logged, because hundreds may fail together. Thread-safe.
  *
- * <p>A file normally leaves the list when it is used again. After a {@link ReadError} that proves nothing, because the
- * rest of a file with a bad sector reads well. So a thread retries the failed read, with a backoff, until it succeeds.
+ * <p>A file normally leaves the list when it is used again. But after a {@link ReadError}, a successful use proves
+ * nothing, because the rest of a file with a bad sector is still readable. So a thread retries the failed read, with a
+ * backoff, until it succeeds.
  */
 public final class UnavailableFiles {
     private static final System.Logger LOG = System.getLogger(UnavailableFiles.class.getName());
@@ -113,6 +114,7 @@ public final class UnavailableFiles {
     private void retryLater(Path file, Problem problem, Backoff backoff) {
         retries.schedule(
                 () -> {
+                    // If the entry has changed, this chain of retries ends: a newer read error has its own.
                     if (problem.equals(problemOf(file)) && failsAgain(file)) {
                         retryLater(file, problem, backoff);
                     }
@@ -133,7 +135,8 @@ public final class UnavailableFiles {
     }
 
     /**
-     * Whether the file's failed read fails once more, although the disk can read another file before and after it.
+     * Whether the file's failed read fails once more, although the disk can read another file before and after it. That
+     * rules out an outage of the whole disk, which may pass, and is no reason to give the file up.
      *
      * @param otherName by which H2 opens that other file
      */

@@ -45,7 +45,7 @@ final class WritableStoreFile extends StoreFile {
         config.put("pageSplitSize", pageBytes);
         WritableStoreFile file = new WritableStoreFile(config, block, openChannel(name), buffers);
         try {
-            file.open(name, false, null);
+            file.open(name, /* readOnly= */ false, /* key= */ null);
             return file.openStore();
         } catch (RuntimeException | OutOfMemoryError failure) {
             file.release(failure);
@@ -88,7 +88,7 @@ final class WritableStoreFile extends StoreFile {
 
     @Override
     public void open(String name, boolean readOnly, char @Nullable [] key) {
-        init(name, false);
+        init(name, /* readOnly= */ false);
         try {
             // Closing the channel releases the lock.
             if (channel.tryLock() == null) {
@@ -145,7 +145,7 @@ final class WritableStoreFile extends StoreFile {
     @Override
     public void sync() {
         try {
-            channel.force(true);
+            channel.force(/* metaData= */ true);
         } catch (IOException failure) {
             throw DataUtils.newMVStoreException(
                     DataUtils.ERROR_WRITING_FAILED, "Could not sync file {0}", getFileName(), failure);

@@ -54,6 +54,7 @@ public final class WriteBuffers {
     void lend(MVStore store, Runnable write) {
         FileStore<?> file = store.getFileStore();
         WriteBuffer lent = spare.getAndSet(null);
+        // MVStore has a pool of buffers for each file. "Releasing" puts ours into it, and "getting" takes it out again.
         file.releaseWriteBuffer(lent == null ? new WriteBuffer() : lent);
         try {
             write.run();

@@ -57,7 +57,8 @@ public final class HintFile {
     /** The compaction in progress. */
     private @Nullable HintRewrite rewrite;
     /**
-     * Lets checkpoints and the parts of a rewrite take turns. This object's lock, which is taken second, is not fair.
+     * Lets checkpoints and the parts of a rewrite take turns. This object's lock, which is taken second, is not fair,
+     * so with that alone a rewrite could take it again and again, and keep a checkpoint waiting.
      */
     private final Lock turns = new ReentrantLock(/* fair= */ true);
 
@@ -337,6 +338,8 @@ public final class HintFile {
             context.unavailableFiles().used(path);
             stored = true;
         } finally {
+            // The store may hold uncommitted changes, or a commit whose fsync has failed. Close it, so that the next
+            // use opens the valid version again.
             if (!stored) {
                 open = null;
                 file.abandon();
@@ -431,8 +434,14 @@ public final class HintFile {
         validVersion = copied;
     }
 
-    /** As {@link dev.gramme.storage.partition.files.PartitionFileRescue#check}. */
+    /**
+     * Returns whether another program has deleted or replaced the open file, so that it must be {@linkplain #restore
+     * restored}. If it is closed or truncated, nothing can be restored, and it is opened instead, which reports any
+     * loss as damage.
+     */
     public boolean check() throws IOException {
+        // Without the lock, a commit or a rename by this node may look like a loss. So a suspicion is confirmed under
+        // it.
         if (open instanceof StateFile seen && seen.held().isIntact()) {
             return false;
         }
@@ -444,6 +453,7 @@ public final class HintFile {
                 close(file);
             }
         }
+        // The empty query opens the file. One with a read error is left to the retries, which back off.
         if (!context.unavailableFiles().hasReadError(path)) {
             query(file -> null);
         }

@@ -35,7 +35,10 @@ final class HintRewrite implements AutoCloseable {
     /** The lowest key that is not copied yet; null when all are. */
     private byte @Nullable [] next = {};
 
-    /** A failure to follow a checkpoint, which must fail only the rewrite. */
+    /**
+     * A failure to apply a checkpoint's changes to the new file. The next part throws it, because the checkpoint would
+     * take it for a failure of the original.
+     */
     private @Nullable Throwable failure;
 
     private long writtenToOriginal;
@@ -50,7 +53,7 @@ final class HintRewrite implements AutoCloseable {
                 path,
                 context.disk().storeName(path),
                 StateFile.FileVersion.UNKNOWN,
-                0,
+                /* cacheMegabytes= */ 0,
                 HintFile.ROWS,
                 context.buffers());
         newFile.countOnFrom(StoreRewrite.UNFINISHED);
@@ -83,6 +86,8 @@ final class HintRewrite implements AutoCloseable {
         StateCursor hints = original.cursor(Objects.requireNonNull(next));
         for (next = hints.next(); next != null && bytes < PART_BYTES; next = hints.next()) {
             MemtableEntry hint = MemtableEntry.of(hints.state());
+            // The state was altered in memory before its checksum was computed. Copying it would give it a matching
+            // digest, and hide the damage.
             if (hint.digest() != hints.digest()) {
                 throw new BrokenFileException(
                         original.file(),

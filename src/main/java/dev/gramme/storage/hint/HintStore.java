@@ -54,8 +54,8 @@ public final class HintStore implements Hints {
     /** A live view of {@link #counts} without the outbox, whose owner sorts first. */
     private final SortedMap<NodeId, AtomicIntegerArray> countsOfNodes = counts.tailMap(NodeId.NOBODY, false);
     /**
-     * By owner and partition, a place before which no hint is left. Delivered hints stay in the file until a
-     * checkpoint, and without this each batch would pass over all of them again.
+     * By owner and partition, an id before which no hint is left. Delivered hints stay in the file until a checkpoint,
+     * and without this each batch would pass over all of them again.
      */
     private final Map<NodeId, AtomicReferenceArray<HintId>> starts = new ConcurrentHashMap<>();
 
@@ -100,6 +100,7 @@ public final class HintStore implements Hints {
                 countsOf(id.owner()).incrementAndGet(id.partition());
             }
         });
+        // The file proved damaged on the way and was quarantined, so the hints counted so far are gone.
         if (!complete) {
             counts.clear();
         }
@@ -114,6 +115,7 @@ public final class HintStore implements Hints {
         HintId id = new HintId(owner, partition, key);
         Presence before = presence(id);
         put(id, state);
+        // Deliveries have passed this id already. Move their start back, or they would never find the new hint.
         if (id.compareTo(start(owner, partition)) < 0) {
             startsOf(owner).set(partition, id);
         }
@@ -138,7 +140,8 @@ public final class HintStore implements Hints {
     private void put(HintId id, @Nullable VersionSet state) {
         byte[] rowKey = StateKeys.of(id);
         byte[] before = recent.get(rowKey, MemtableEntry.HEADER_BYTES);
-        // A flush may remove the earlier entry in between, and then counts that itself.
+        // A flush may remove the earlier entry between these two calls. It then lowers the count itself, and isNew
+        // keeps this method from doing so too.
         boolean isNew = recent.put(rowKey, MemtableEntry.sharing(state).slices());
         boolean replacesHint = !isNew && before != null && !new MemtableEntry(before).isRemoval();
         recentHints.addAndGet((state == null ? 0 : 1) - (replacesHint ? 1 : 0));
@@ -266,7 +269,7 @@ public final class HintStore implements Hints {
     private List<HintId> idsFrom(HintId start, int limit) {
         List<HintId> ids = recentIds(start, limit);
         // Adds the file's hints to ids, except those that a change in memory has replaced or removed.
-        file.first(start, limit, id -> recent.get(StateKeys.of(id), 0) == null, ids);
+        file.first(start, limit, id -> recent.get(StateKeys.of(id), /* maxBytes= */ 0) == null, ids);
         return ids.stream().sorted().distinct().limit(limit).toList();
     }
 
@@ -277,6 +280,7 @@ public final class HintStore implements Hints {
         }
         List<HintId> ids = after == null
                 ? firstIds(owner, partition, limit)
+                // One more, because the search includes the key "after" itself.
                 : idsFrom(new HintId(owner, partition, after), limit + 1);
         return ids.stream()
                 .map(HintId::key)

@@ -85,8 +85,9 @@ public final class ReappearingHints {
 
     /**
      * Call this before a checkpoint begins. Returns how many refused changes it settles, by partition, for {@link
-     * #checkpointed}. It settles none of a partition that has pending changes: they go to a log segment that is
-     * replayed after a crash, and a refused change may have replaced one of them.
+     * #checkpointed}. It settles none of a partition that has pending changes. Say that a hint is still queued for the
+     * log, and its drop was refused: the hint then goes to a segment that this checkpoint keeps, and a replay would
+     * bring it back.
      */
     public SortedMap<Integer, Integer> beforeCheckpoint() {
         SortedMap<Integer, Integer> settled = new TreeMap<>();

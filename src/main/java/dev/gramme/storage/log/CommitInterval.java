@@ -21,8 +21,10 @@ final class CommitInterval {
     /** Returns the minimum time from the start of a group of this many writes to the start of the next. */
     long nanosAfter(int entries, long nowNanos) {
         double remembered = writers * Math.exp(Math.min(0, lastNanos - nowNanos) / DECAY_NANOS);
+        // A small group does not lower the estimate, which only decays with time. A large one raises it by 40% at most.
         writers = Math.clamp(entries, remembered, Math.clamp(remembered * MAX_GROWTH_PER_GROUP, 1, MAX_WRITERS));
         lastNanos = nowNanos;
+        // A single writer never waits, because nobody could share its fsync.
         return (long) ((writers - 1) * NANOS_PER_WRITER);
     }
 }

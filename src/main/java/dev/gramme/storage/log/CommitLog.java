@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * written as one frame with one fsync, and then all callbacks are called (Helland et al. 1987, "Group Commit Timers").
  * The next group gathers during the fsync, and for the rest of the {@link CommitInterval}.
  *
- * <p>The queue holds at most {@code maxQueuedMutations}, and {@code queuedBytes}. While the memtables take too much
- * memory, the thread pauses, so acknowledgements slow down until the queue is full.
+ * <p>The queue holds at most {@code maxQueuedMutations}, and {@code queuedBytes}. While background work is behind
+ * ({@link LogPause}), the thread pauses, so acknowledgements slow down until the queue is full.
  *
  * <p>Any thread may {@link #append} a log entry. Callbacks run on the log's thread, and must not wait. A delta is
  * useless if the log refused its base, so the key's next state is then logged whole ({@link RefusedBases}).
@@ -146,6 +146,7 @@ public final class CommitLog implements AutoCloseable {
             if (stalledSinceNanos == 0) {
                 stalledSinceNanos = System.nanoTime();
             }
+            // With earlier entries in the queue, the thread is busy or paused, and waking it would gain nothing.
             if (queue.size() == 1) {
                 lock.notifyAll();
             }
@@ -274,7 +275,10 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Why the queued entries must wait; null if there are none, or if they need not. */
+    /**
+     * Why the queued entries must wait; null if there are none, or if they need not. A full or broken log does not
+     * pause, so that their writers learn of the refusal at once.
+     */
     private @Nullable LogPause pauseOfQueue() {
         return queue.isEmpty() || closing || !writer.isWritable() ? null : pause.get();
     }
@@ -284,10 +288,12 @@ public final class CommitLog implements AutoCloseable {
      * it.
      */
     private long waitMillis() {
+        // Another thread has found the disk full or broken, and this one has yet to report that.
         if (writer.isWritable() != wasWritable) {
             return -1;
         }
         if (!queue.isEmpty()) {
+            // The log is paused, and nobody signals the end of a pause, so poll.
             return 5;
         }
         if (writer.isFull()) {
@@ -344,7 +350,7 @@ public final class CommitLog implements AutoCloseable {
             for (; reported < group.size(); reported++) {
                 Entry entry = group.get(reported);
                 // On a full disk, each entry that only drops partitions gets a second try, in the reserved space.
-                report(entry, full && entry.freesSpace() ? commit(List.of(entry), true) : outcome);
+                report(entry, full && entry.freesSpace() ? commit(List.of(entry), /* intoReserve= */ true) : outcome);
             }
         } finally {
             // Entries are left only after an unexpected failure.
@@ -354,7 +360,8 @@ public final class CommitLog implements AutoCloseable {
 
     /**
      * Moves all queued entries into {@code group}, which the disk had no room for, so that the caller refuses them too.
-     * They may hold deltas from the group's states.
+     * They may hold deltas against the group's states. If the disk had room for these later, a replay would find them
+     * without their bases.
      */
     private void refuseQueuedWith(List<Entry> group) {
         synchronized (lock) {

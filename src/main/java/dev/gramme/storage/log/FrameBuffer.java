@@ -37,7 +37,8 @@ final class FrameBuffer {
      *
      * @param salt the segment's secret number, by which recovery recognizes its frames
      * @param frame the frame's sequence number
-     * @param fsynced the last frame of the segment that is known to be fsynced; 0 if none is
+     * @param fsynced the last frame of the segment that is known to be fsynced; 0 if none is. By this, recovery tells a
+     *     damaged frame from a torn write
      * @return what to write
      */
     ByteBuffer seal(long salt, long frame, long fsynced) {
@@ -47,7 +48,7 @@ final class FrameBuffer {
 
     /** Completes the frame as the first one of a segment, and returns it behind the segment's header. */
     ByteBuffer sealFirst(long segment, long salt, long frame) {
-        ByteBuffer sealed = seal(salt, frame, 0).position(0);
+        ByteBuffer sealed = seal(salt, frame, /* fsynced= */ 0).position(0);
         LogFormat.putHeader(sealed, segment, salt, frame);
         return sealed.position(0);
     }

@@ -11,7 +11,10 @@ public final class FsyncTimes {
 
     private static final int MIN_SAMPLES = 8;
 
-    /** A very slow disk completes few fsyncs. Three of them suffice if they typically take this long. */
+    /**
+     * A very slow disk may not complete {@link #MIN_SAMPLES} fsyncs in a minute, and would never be noticed. So three
+     * suffice if their median is this long.
+     */
     private static final long VERY_SLOW_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(1);

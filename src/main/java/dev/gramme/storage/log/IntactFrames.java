@@ -38,6 +38,7 @@ public record IntactFrames(long count, long end) {
         ByteBuffer head = read(channel, offset, format.headerBytes());
         int payload = head.remaining() < format.headerBytes() ? -1 : head.getInt(0);
         long end = offset + format.headerBytes() + payload;
+        // The checksum is not verified yet, so a damaged length must not decide how much is allocated and read.
         if (payload <= 0 || end > segmentBytes) {
             return -1;
         }

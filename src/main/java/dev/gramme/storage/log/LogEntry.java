@@ -43,7 +43,10 @@ public record LogEntry(List<Mutation> mutations, List<MemtableEntry> states) {
         return new LogEntry(whole, states);
     }
 
-    /** The keys whose new states may become the base of a delta. */
+    /**
+     * The keys whose new states may become the base of a delta, which only large ones can. If the log refuses this
+     * entry, their next states must be logged whole ({@link RefusedBases}).
+     */
     List<Key> bases() {
         List<Key> keys = new ArrayList<>(0);
         for (Mutation mutation : mutations) {

@@ -84,8 +84,8 @@ public final class LogFormat {
                 && in.getLong(0) == MAGIC
                 && in.getInt(HEADER_BYTES - 4) == crc(in, 0, HEADER_BYTES - 4);
         return valid
-                ? new Header(true, in.getInt(8), in.getLong(12), in.getLong(20), in.getLong(28))
-                : new Header(false, 0, 0, 0, 0);
+                ? new Header(/* valid= */ true, in.getInt(8), in.getLong(12), in.getLong(20), in.getLong(28))
+                : new Header(/* valid= */ false, 0, 0, 0, 0);
     }
 
     /**
@@ -116,7 +116,7 @@ public final class LogFormat {
     /** Writes an fsync marker at {@code position}, if the disk allows it. Frame {@code fsynced} must be durable. */
     static void writeMarker(Disk.LogFile file, long position, long salt, long fsynced) {
         ByteBuffer marker = ByteBuffer.allocate(MARKER_BYTES).position(MARKER_BYTES);
-        sealFrame(marker, 0, salt, 0, fsynced);
+        sealFrame(marker, /* start= */ 0, salt, /* frame= */ 0, fsynced);
         try {
             file.write(marker.flip(), position);
         } catch (IOException failure) {
@@ -151,7 +151,7 @@ public final class LogFormat {
     public record Frames(int headerBytes, long salt) {
         /**
          * Whether the frame of this number was begun at {@code offset}. If not, there is nothing, or a frame that an
-         * older segment left in the file.
+         * older segment left in the file. A torn write may have kept only one of number and salt, so either counts.
          */
         boolean isBegun(ByteBuffer in, int offset, long number) {
             return in.limit() - offset >= headerBytes

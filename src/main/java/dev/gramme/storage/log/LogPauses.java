@@ -31,6 +31,7 @@ final class LogPauses {
         totalNanos.addAndGet(reason.ordinal(), endNanos - startNanos);
         long before = windowNanos[reason.ordinal()];
         windowNanos[reason.ordinal()] += endNanos - startNanos;
+        // Only the pause that crosses the threshold reports, so each reason is logged once per window.
         if (before < REPORTED_NANOS && windowNanos[reason.ordinal()] >= REPORTED_NANOS) {
             report.accept(
                     "Writes have been held back for over a second in the last minute, because " + reason.explanation()

@@ -93,7 +93,9 @@ public final class LogRecovery {
     /** Recognizes the frames of that segment, by their format and salt. */
     private LogFormat.Frames frames = new LogFormat.Frames(LogFormat.FRAME_HEADER_BYTES, 0);
 
-    /** Up to this offset, a later frame says that the segment was fsynced. */
+    /**
+     * Up to this offset, a later frame says that the segment was fsynced, so {@link #settle} need not write it again.
+     */
     private int fsyncedEnd;
 
     private long mutations;
@@ -138,6 +140,7 @@ public final class LogRecovery {
             }
             expected = readSegment(file, number, i == files.size() - 1) ? number + 1 : number;
         }
+        // The marker names a segment that was durable once, so no crash explains its absence.
         if (endMarker.lastSegment() >= expected) {
             damage.add("the last log segments, " + expected + " to " + endMarker.lastSegment() + ", are missing in "
                     + directory);
@@ -147,7 +150,10 @@ public final class LogRecovery {
                 Math.max(1, expected), Math.max(1, nextFrame), segments, mutations, cutBytes, damage, damagedSegments);
     }
 
-    /** Whether the segment has no header yet. Behind that, a reused file has frames of an older segment. */
+    /**
+     * Whether the segment has neither a header nor a frame. Zeros alone can't tell, because a recycled file still has
+     * the frames of an older segment.
+     */
     private boolean isBlank(Path file) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(Disk.readAll(file));
         frames = LogFormat.framesWithoutHeader(in, salt, LogFormat.numberOf(file));
@@ -226,6 +232,7 @@ public final class LogRecovery {
                     reportDamage(file, "log segment " + file + " is damaged at byte " + offset);
                 }
                 if (next >= 0 || frames.isBegun(in, offset, nextFrame)) {
+                    // Only a write that was really begun is reported as cut, and not the old frames of a recycled file.
                     cutBytes += withoutTrailingZeros(in, offset);
                 }
                 return offset;

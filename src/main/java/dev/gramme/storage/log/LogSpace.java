@@ -18,14 +18,20 @@ final class LogSpace {
     private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long FULL_AT_LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** More than a new segment needs, and than the node frees by deleting its spare ones. */
+    /**
+     * How many files a probe creates at once. A full log has just deleted its spare segments, so with fewer, the probe
+     * would succeed on their inodes alone.
+     */
     private static final int PROBE_FILES = 8;
 
     private final Disk disk;
     private final Path directory;
     private final long minFreeBytes;
     private long checkedNanos;
+
+    /** Starts high, so that the first frame asks the disk. */
     private long bytesSinceCheck = Long.MAX_VALUE / 2;
+
     private volatile boolean full;
     private volatile long fullSinceNanos;
 

@@ -146,6 +146,7 @@ public final class LogWriter {
         if (!broken.isEmpty()) {
             return PersistCallback.Outcome.BROKEN;
         }
+        // Before it calls the disk full, the log gives up the files that it keeps for reuse, and looks again.
         if (!intoReserve && !isFull() && !space.hasRoom() && !(deleteSpares() && space.hasRoomNow())) {
             setFull();
         }
@@ -238,7 +239,10 @@ public final class LogWriter {
         }
     }
 
-    /** Finishes the open segment, if it has frames. The next frame begins a new one. */
+    /**
+     * Finishes the open segment, if it has frames. The next frame begins a new one. It fsyncs first, because recovery
+     * takes a broken frame in any but the last segment for damage.
+     */
     void roll() {
         if (!open.hasFile() || open.position() == 0) {
             return;
@@ -301,7 +305,8 @@ public final class LogWriter {
     /**
      * Whether the log still needs this file, and another program has deleted, replaced or emptied it. From any thread.
      *
-     * @param isDamaged whether its contents are already known to be wrong
+     * @param isDamaged whether its contents are already known to be wrong. Then only its name is checked, so that the
+     *     same damage is not reported again as a loss
      */
     public boolean isLost(Path file, boolean isDamaged) throws IOException {
         for (LogRecovery.Segment closed : segments) {

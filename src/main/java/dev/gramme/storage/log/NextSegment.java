@@ -135,6 +135,7 @@ final class NextSegment {
 
     /** Deletes this segment unless the log's thread has taken it. Returns whether it did. */
     synchronized boolean discard(long segment) throws IOException {
+        // The log's thread has moved on to this segment, or is still creating the one before, so nothing is prepared.
         if (segment != number || isLogCreating) {
             return false;
         }

@@ -12,15 +12,15 @@ public interface PersistCallback {
     void persisted(Outcome outcome);
 
     /**
-     * Whether mutations are durable. Readers see them in any case, except that a refused drop or quarantine of a
-     * partition is undone: see {@link NodeStorage#persist}.
+     * Whether mutations are durable. They were applied in memory before they were queued for the log, so readers see
+     * them in any case. Only the drop or quarantine of a partition is undone if the log refuses it.
      */
     enum Outcome {
         /** They are in the log, and fsynced unless the configured {@link Durability} defers that. */
         DURABLE,
         /**
-         * The disk or the queue is full. The mutations are not durable; they may become so when there is room again,
-         * and nothing reports that.
+         * The disk or the log's queue is full, so the write must not be acknowledged. Nor is it certain to be lost: a
+         * later checkpoint may flush it from memory, and nothing reports that.
          */
         FULL,
         /** The log is broken. Nothing becomes durable any more, and the node must stop. */

@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
  * one thread.
  */
 public final class QuietTime {
-    /** The quiet time starts again whenever the log has grown by more than this since it last started. */
+    /**
+     * The quiet time starts again whenever the log has grown by more than this since it last started. With 0, a trickle
+     * of writes would put that maintenance off for ever.
+     */
     private static final int QUIET_BYTES = 256 << 10;
 
     private final LogWriter log;

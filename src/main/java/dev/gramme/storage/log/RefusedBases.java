@@ -6,15 +6,19 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The keys whose next state must be logged whole. If the log has refused the base of a delta, for example because the
- * disk was full, a crash may lose it although readers see it, and the delta would be useless. Thread-safe.
+ * The keys whose next state must be logged whole. The log has refused their last state, for example on a full disk, but
+ * readers see it, so the next write may come as a delta against it. After a crash, a replay would find that delta
+ * without its base. Thread-safe.
  */
 final class RefusedBases {
     private static final int MAX_KEYS = 16_384;
 
     private final Set<Key> keys = new HashSet<>();
 
-    /** If there were too many, no key is trusted until the node restarts. */
+    /**
+     * Set when a refused key could not be remembered. As that may be any key, all states are logged whole until the
+     * node restarts.
+     */
     private boolean hasOverflowed;
 
     synchronized void refused(List<Key> more) {

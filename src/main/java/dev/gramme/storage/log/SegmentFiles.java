@@ -47,7 +47,7 @@ final class SegmentFiles {
             if (IntactFrames.of(closed, channel, salt).end() >= closed.bytes()) {
                 // The file may really have been replaced by a copy, which its maker has not fsynced. Make it durable
                 // before the log relies on it.
-                channel.force(true);
+                channel.force(/* metaData= */ true);
                 Disk.fsyncRealDirectory(Objects.requireNonNull(closed.file().getParent()));
                 files.replace(closed.file(), known, found);
             }

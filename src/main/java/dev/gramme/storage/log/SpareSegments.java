@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class SpareSegments {
     private static final String SUFFIX = ".spare";
-    /** Covers the header and the start of the first frame, which thereby can't be taken for one of any format. */
+    /**
+     * This much of a spare file is overwritten with zeros: the header, and the start of the first frame. Otherwise
+     * recovery would take a recycled file without new frames for a misnamed segment, or replay unsalted old frames.
+     */
     private static final int ERASED_BYTES = 4 << 10;
     /** The most spare files that are kept: as many as a checkpoint usually drops. */
     private static final int MOST = 4;
@@ -97,6 +100,7 @@ final class SpareSegments {
 
     private Blank recycleOrCreate(Path file) throws IOException {
         Spare spare = takeLargest();
+        // Another program may have deleted the spare file, which loses nothing.
         if (spare == null || !Disk.exists(spare.file())) {
             return new Blank(disk.create(file), 0, 0);
         }

@@ -14,8 +14,10 @@
  * <p><b>Frames and values.</b> The log holds values exactly as clients sent them. Each frame carries a salt that no
  * client can guess ({@link LogFormat}), so a value that looks like a frame is never replayed.
  *
- * <p><b>Failures.</b> While the disk is full, the log refuses writes. After a failed fsync nobody knows what is on the
- * disk, so the log accepts nothing more, and the node must stop.
+ * <p><b>Failures.</b> When checkpoints, merges or rewrites fall behind, the log pauses, and writes wait in its queue
+ * ({@link LogPause}). While the queue or the disk is full, it refuses them: they are not acknowledged, though readers
+ * still see them. After a failed fsync nobody knows what is on the disk, so the log accepts nothing more, and the node
+ * must stop.
  */
 @NullMarked
 package dev.gramme.storage.log;

@@ -14,7 +14,7 @@ import java.util.Arrays;
  * <p>Any thread may allocate and free. The user of a chain guards access to its contents.
  *
  * <p>Cells lie in <em>slabs</em>, arrays of about 1 MiB. A cell's number has its slab in the high bits, and its
- * position there, counted from 1, in the low {@link #SLAB_BITS}.
+ * position there in the low {@link #SLAB_BITS}, counted from 1 so that no cell is {@link #NONE}.
  */
 public final class Cells {
     /** No cell has this number. */
@@ -122,7 +122,7 @@ public final class Cells {
     }
 
     void write(int chain, int at, byte[] bytes) {
-        copy(chain, at, bytes, 0, bytes.length, true);
+        copy(chain, at, bytes, 0, bytes.length, /* intoChain= */ true);
     }
 
     /** Walks the chain only once, however many ranges there are. */
@@ -131,7 +131,9 @@ public final class Cells {
         int position = at;
         for (Slices range = bytes; range != null; range = range.next()) {
             if (range.length() > 0) {
-                cell = copy(cell, position, range.array(), range.offset(), range.length(), true);
+                cell = copy(cell, position, range.array(), range.offset(), range.length(), /* intoChain= */ true);
+                // The offset behind the last byte within its cell. It may be the cell's end, because no further cell
+                // may exist.
                 position = (position + range.length() - 1) % CONTENT_BYTES + 1;
             }
         }
@@ -144,7 +146,7 @@ public final class Cells {
     }
 
     void read(int chain, int at, byte[] into, int length) {
-        copy(chain, at, into, 0, length, false);
+        copy(chain, at, into, 0, length, /* intoChain= */ false);
     }
 
     /** Returns the cell of the last byte that it has copied. */

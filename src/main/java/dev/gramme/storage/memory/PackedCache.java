@@ -22,7 +22,9 @@ public final class PackedCache {
     private static final int KEY = 12;
     private static final int BYTES_PER_SLOT = 4 * Cells.CELL_BYTES;
 
-    /** An entry that would take more than a quarter of the cache is left out. */
+    /**
+     * An entry that would take more than a quarter of the cache is left out, because it would evict too many others.
+     */
     private static final int MAX_SHARE_OF_ONE = 4;
 
     private final Cells cells = new Cells();
@@ -30,7 +32,7 @@ public final class PackedCache {
     private final int[] slots;
     private int hand;
 
-    /** Holds the value that was read last. It may be large, so the next garbage collection takes it. */
+    /** The buffer that {@link #read} reuses. It is held weakly, so that one large value does not stay in the heap. */
     private WeakReference<byte[]> scratch = new WeakReference<>(new byte[0]);
 
     public PackedCache(long capacityBytes) {
@@ -57,6 +59,7 @@ public final class PackedCache {
         int length = cells.getInt(entry, VALUE_LENGTH);
         byte[] value = scratch.get();
         if (value == null || value.length < length) {
+            // With some slack, so that a slightly larger value fits too.
             value = new byte[length + length / 32];
             scratch = new WeakReference<>(value);
         }
@@ -75,7 +78,7 @@ public final class PackedCache {
         if (Cells.footprint(size) > capacityBytes / MAX_SHARE_OF_ONE) {
             return false;
         }
-        // Before the allocation, because the pool never shrinks.
+        // Evicts before it allocates, because the pool never shrinks, and would stay above the capacity.
         while (cells.usedBytes() + Cells.footprint(size) > capacityBytes) {
             if (slots[hand] == NONE) {
                 hand = (hand + 1) % slots.length;

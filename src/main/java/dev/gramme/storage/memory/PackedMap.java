@@ -28,8 +28,8 @@ public final class PackedMap {
     private static final int RIGHT = 4;
     private static final int KEY_LENGTH = 8;
     private static final int VALUE_LENGTH = 12;
-    private static final int STAMP_HIGH = 16;
-    private static final int STAMP_LOW = 20;
+    private static final int SEQUENCE_HIGH = 16;
+    private static final int SEQUENCE_LOW = 20;
     private static final int KEY = 24;
 
     /** An iterator copies this many entries at a time, or fewer if they are large. */
@@ -44,7 +44,10 @@ public final class PackedMap {
     private final Cells cells;
     private int root = NONE;
     private long lastSequenceNumber;
-    /** The first 64 turns of the last {@link #find}, from the lowest bit: 1 for right. An insertion repeats them. */
+    /**
+     * The first 64 turns of the last {@link #find}, from the lowest bit: 1 for right. An insertion repeats them, which
+     * saves comparing the keys a second time.
+     */
     private long turns;
 
     private volatile long bytes;
@@ -100,8 +103,8 @@ public final class PackedMap {
             cells.resize(node, size);
         }
         lastSequenceNumber++;
-        cells.setInt(node, STAMP_HIGH, (int) (lastSequenceNumber >>> Integer.SIZE));
-        cells.setInt(node, STAMP_LOW, (int) lastSequenceNumber);
+        cells.setInt(node, SEQUENCE_HIGH, (int) (lastSequenceNumber >>> Integer.SIZE));
+        cells.setInt(node, SEQUENCE_LOW, (int) lastSequenceNumber);
         cells.setInt(node, VALUE_LENGTH, value.size());
         cells.write(node, KEY + key.length, value);
         bytes += footprint(node) - before;
@@ -112,7 +115,10 @@ public final class PackedMap {
         remove(key, Long.MAX_VALUE);
     }
 
-    /** Removes the key unless it was put again after that sequence number. Returns whether it was removed. */
+    /**
+     * Removes the key unless it was put again after that sequence number, so that a flush removes only what it has
+     * written. Returns whether it was removed.
+     */
     public synchronized boolean remove(byte[] key, long sequenceNumber) {
         int parent = NONE;
         int side = LEFT;
@@ -143,7 +149,7 @@ public final class PackedMap {
 
     /** As {@link #entries(byte[], boolean, int)}, for all entries in ascending order. */
     public Iterable<Entry> entries(int maxBytes) {
-        return entries(new byte[0], false, maxBytes);
+        return entries(new byte[0], /* backwards= */ false, maxBytes);
     }
 
     /**
@@ -200,6 +206,7 @@ public final class PackedMap {
             Entry entry =
                     new Entry(cells.read(node, KEY, keyLength(node)), value(node, maxBytes), sequenceNumber(node));
             batch.add(entry);
+            // A small entry is charged a minimum, so that one number limits both the bytes and the entries.
             left -= Math.max(BATCH_BYTES / BATCH_ENTRIES, entry.value.length);
         }
         return left < 0
@@ -286,8 +293,8 @@ public final class PackedMap {
     }
 
     private long sequenceNumber(int node) {
-        return (long) cells.getInt(node, STAMP_HIGH) << Integer.SIZE
-                | Integer.toUnsignedLong(cells.getInt(node, STAMP_LOW));
+        return (long) cells.getInt(node, SEQUENCE_HIGH) << Integer.SIZE
+                | Integer.toUnsignedLong(cells.getInt(node, SEQUENCE_LOW));
     }
 
     private long footprint(int node) {

@@ -49,7 +49,10 @@ abstract class FileCheck implements ScrubTask {
         this.context = context;
     }
 
-    /** Runs {@code open} under the file's lock, and returns its result; an empty slice if there is no file. */
+    /**
+     * Pins the file's last commit and runs {@code open}, both under the file's lock, so that no rewrite replaces the
+     * file in between. Returns null if the file is now open, and otherwise the task's last slice.
+     */
     abstract @Nullable ScrubSlice withPin(Function<PinnedVersion, @Nullable ScrubSlice> open);
 
     /** Continues behind the last slice, in another opening. The slices need not count their bytes. */
@@ -110,7 +113,7 @@ abstract class FileCheck implements ScrubTask {
         }
     }
 
-    /** It reads nothing, because it holds the file's lock. */
+    /** Returns null on success. It reads nothing yet, because flushes wait for the file's lock meanwhile. */
     private @Nullable ScrubSlice openAt(PinnedVersion pinned) {
         try {
             opening = new Opening(pinned, ReadOnlyStoreFile.open(path, pinned.version(), context.disk()));
@@ -170,6 +173,8 @@ abstract class FileCheck implements ScrubTask {
         boolean isOutdated() {
             long written = pinned.writtenBytes().getAsLong() - writtenBefore;
             return !pinned.isOpen().getAsBoolean()
+                    // While nobody writes, the pin keeps no space from being reused, and another opening would be
+                    // wasted.
                     || (written > 0 && bytes.bytesRead() + written >= BYTES_PER_OPENING * openingBytes);
         }
 

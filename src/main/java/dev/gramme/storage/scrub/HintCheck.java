@@ -37,6 +37,7 @@ final class HintCheck extends FileCheck {
 
     @Override
     ScrubSlice missing() {
+        // The FileWatch copies a deleted hint file back from its open descriptor, so this is no damage.
         return ScrubSlice.NOTHING;
     }
 
@@ -50,17 +51,21 @@ final class HintCheck extends FileCheck {
         StateCursor cursor = file.cursor(first);
         long rows = 0;
         for (byte[] rowKey = cursor.next(); rowKey != null; rowKey = cursor.next()) {
+            // Throws if the key is malformed.
             StateKeys.hint(rowKey);
+            // Decoding verifies the checksum. The digest also finds a state that was altered in memory before that was
+            // computed.
             if (StateDigest.of(cursor.state()) != cursor.digest()) {
                 throw new StoreBrokenException("the file " + path
                         + " has a state that does not match its digest at key " + StateFormat.fingerprint(rowKey));
             }
             rows++;
             if (bytesRead() >= end) {
+                // With a zero appended, this is the lowest key after it.
                 first = Arrays.copyOf(rowKey, rowKey.length + 1);
-                return ScrubSlice.sound(rows, 0, true);
+                return ScrubSlice.sound(rows, /* bytes= */ 0, /* more= */ true);
             }
         }
-        return ScrubSlice.sound(rows, 0, false);
+        return ScrubSlice.sound(rows, /* bytes= */ 0, /* more= */ false);
     }
 }

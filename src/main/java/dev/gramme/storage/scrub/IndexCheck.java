@@ -82,6 +82,7 @@ final class IndexCheck {
             return;
         }
         checkDigest(file, entry);
+        // A file of an earlier release may have no index of names, and its conversion builds a new one anyway.
         if (!file.isOld()) {
             sample(
                     number,
@@ -137,8 +138,9 @@ final class IndexCheck {
 
     /** Returns whether it has reached the section's end. */
     private boolean readSection(Section section, Snapshot file, long endBytes) {
+        // The section has just begun, or the scrub has moved to a newer version of the file, so the cursor is useless.
         if (fileOfEntries != file) {
-            entries = file.cursor(section.key(next), false);
+            entries = file.cursor(section.key(next), /* backwards= */ false);
             fileOfEntries = file;
         }
         long number = 0;

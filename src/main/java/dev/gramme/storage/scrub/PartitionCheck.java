@@ -22,7 +22,10 @@ final class PartitionCheck extends FileCheck {
     private final int partition;
     private final int partitions;
     private final IndexCheck indexCheck;
-    /** Where the next slice begins; {@link MerkleTree#LEAVES} when all states are read. */
+    /**
+     * The leaf of the Merkle tree, a range of tokens, at which the next slice begins; {@link MerkleTree#LEAVES} when
+     * all states are read.
+     */
     private int firstLeaf;
 
     /** @param partitions Q */
@@ -47,7 +50,7 @@ final class PartitionCheck extends FileCheck {
     @Override
     ScrubSlice missing() {
         files.reportMissing(partition);
-        return ScrubSlice.damaged(0, ScrubFinding.now(path, -1, "the file " + path + " is missing"));
+        return ScrubSlice.damaged(0, ScrubFinding.now(path, /* offset= */ -1, "the file " + path + " is missing"));
     }
 
     @Override
@@ -57,7 +60,7 @@ final class PartitionCheck extends FileCheck {
             throw new StoreBrokenException("the file " + path + " has lost its end: it has "
                     + (found == null ? "nothing" : found.fileVersion()) + ", and should have at least " + version);
         }
-        // It ends with the opening, and need not be closed.
+        // This snapshot need not be closed, because FileCheck closes the whole read-only file.
         Snapshot snapshot = found.snapshot();
         StateCheck states =
                 firstLeaf < MerkleTree.LEAVES ? new StateCheck(snapshot, path, partition, partitions, firstLeaf) : null;
@@ -74,8 +77,8 @@ final class PartitionCheck extends FileCheck {
         if (mismatch != null) {
             files.compaction().requestRebuild(partition);
             String what = "the file " + path + " " + mismatch + "; its index is built again";
-            return ScrubSlice.damaged(0, ScrubFinding.now(path, -1, what));
+            return ScrubSlice.damaged(0, ScrubFinding.now(path, /* offset= */ -1, what));
         }
-        return ScrubSlice.sound(rows, 0, !indexCheck.isDone());
+        return ScrubSlice.sound(rows, /* bytes= */ 0, !indexCheck.isDone());
     }
 }

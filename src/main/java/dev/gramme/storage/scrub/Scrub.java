@@ -85,6 +85,7 @@ public final class Scrub implements Runnable {
         long now = System.currentTimeMillis();
         try {
             ScrubProgress read = ScrubProgress.read(file.path(), now);
+            // A time in the future means that the clock has gone back, and the scrub would wait until it has caught up.
             return new ScrubProgress(read.next() % parts, Math.min(now, read.lastMillis()), read.completeMillis());
         } catch (IOException damaged) {
             LOG.log(

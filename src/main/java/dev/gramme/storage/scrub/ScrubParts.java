@@ -82,6 +82,7 @@ public final class ScrubParts {
         };
     }
 
+    /** A damaged segment stays in the log until the next checkpoint, and must not be reported twice. */
     private List<LogRecovery.Segment> undamagedSegments() {
         return log.written().stream()
                 .filter(segment -> !checkpointer.isDamaged(segment.file()))
@@ -99,6 +100,7 @@ public final class ScrubParts {
         all.put(IncompletePartitionsFile.NAME, stores.incomplete()::rewrite);
         all.put(LogEndMarker.NAME, logEnd::rewrite);
         all.put("identity", directory::rewriteIdentity);
+        // A new directory has no such file until the first checkpoint, and that is no damage.
         if (checkpointer.hasCheckpointFile()) {
             all.put("checkpoint", checkpointer::request);
         }

@@ -55,7 +55,7 @@ final class SmallFilesCheck implements ScrubTask {
                 String what = String.valueOf(damaged.getMessage());
                 replace(file, entry.getValue(), /* keepsCopy= */ true);
                 onDamage.accept(what);
-                found.add(ScrubFinding.now(file, -1, what));
+                found.add(ScrubFinding.now(file, /* offset= */ -1, what));
             } catch (IOException unavailable) {
                 if (StoreFailure.of(unavailable) != StoreFailure.UNREADABLE) {
                     throw new UncheckedIOException(file + " could not be opened for the scrub", unavailable);
@@ -65,7 +65,7 @@ final class SmallFilesCheck implements ScrubTask {
                 replace(file, entry.getValue(), /* keepsCopy= */ false);
             }
         }
-        return new ScrubSlice(files.size() - found.size(), bytes, false, found);
+        return new ScrubSlice(files.size() - found.size(), bytes, /* more= */ false, found);
     }
 
     private void replace(Path file, Rewrite rewrite, boolean keepsCopy) {

@@ -46,7 +46,10 @@ final class StateCheck {
         return leaf;
     }
 
-    /** Reads whole leaves, at least one, until it {@code isEnough}. Returns how many states they have. */
+    /**
+     * Reads at least one leaf, and stops when {@code isEnough}. It stops only between leaves, because the next slice
+     * may read a newer version of the file, which half a sum would not match. Returns how many states they have.
+     */
     long read(IndexCheck index, BooleanSupplier isEnough) {
         long rows = 0;
         for (; next != null; next = cursor.next()) {

@@ -18,7 +18,7 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
     private static final long MIN_SEGMENT_BYTES = 4 * MEGABYTE;
     private static final long MAX_SEGMENT_BYTES = 32 * MEGABYTE;
     private static final long MAX_QUEUED_BYTES = 256 * MEGABYTE;
-    /** An offset takes 8 bytes, and a page about 2,500. */
+    /** For each written page, of about 2,500 bytes, MVStore keeps an offset of 8 bytes in memory. */
     private static final int PAGE_BYTES_PER_OFFSET_BYTE = 300;
 
     public StorageMemory {

@@ -13,7 +13,8 @@ import java.nio.file.Path;
  * memtables exceed their share of the heap.
  *
  * @param partitions Q
- * @param replicas N of the first ring. It counts only until a ring is saved
+ * @param replicas N of the first ring. Until a ring is saved, it tells whether other owners may have what a damaged
+ *     file has lost
  * @param intervalMillis with {@link Durability#INTERVAL}, the log is fsynced at least this often
  * @param loops how many data loops use the storage. Loop {@code i} owns the partitions {@code p} with {@code p % loops
  *     == i}
@@ -108,7 +109,7 @@ public record StorageSettings(
     }
 
     /**
-     * Whether clients have written much since the last checkpoint of all files, even if that has only just ended.
+     * Whether clients have written so much since the last checkpoint of all files that another would not be cheap.
      *
      * @param waitingBytes of states that wait in memory
      */
@@ -141,7 +142,8 @@ public record StorageSettings(
     }
 
     /**
-     * Whether a partition whose file can't be used must take no new keys.
+     * Whether a partition whose file can't be used must take no new keys. No checkpoint can free its memtable, which
+     * would otherwise grow until all partitions refuse writes.
      *
      * @param waitingBytes of states that wait in memory for all such files
      */

@@ -8,7 +8,8 @@ import dev.gramme.storage.directory.Ballast;
  * headroom the node is <em>full</em>. Deletes, flushes and rewrites then use the reserve, except for its last part,
  * which is kept for the metadata files.
  *
- * @param baseBytes the reserve of an empty node. The thresholds are fractions of it
+ * @param baseBytes the reserve of an empty node, normally 64 MiB. The thresholds are fractions of it, ordered so that
+ *     the work that frees space stops last: deletes need 3/64 to 5/64 of it free, flushes and rewrites 1/64 to 2/64
  * @param freeBytes as the file system reports them
  * @param ballastBytes the size of the {@link Ballast}, which is part of the reserve
  * @param liveBytes the size of the live data in the partition files
@@ -26,7 +27,7 @@ public record DiskBudget(
         long runningRewriteBytes) {
     private static final long MAX_EXTRA_RESERVE_BYTES = 1L << 30;
 
-    /** Negative while the reserve is in use. */
+    /** Negative while the reserve is in use. The ballast is added, because it occupies a part of the reserve. */
     public long headroom() {
         return freeBytes - pendingBytes - largestRewriteBytes - baseBytes - extraReserve() + ballastBytes;
     }
@@ -56,12 +57,19 @@ public record DiskBudget(
         return freeBytes < baseBytes / 32;
     }
 
-    /** How much a merge within a file may write. It frees nothing, so it must leave the room for a rewrite alone. */
+    /**
+     * How much a merge within a file may write. It frees nothing, so it must leave the room for a rewrite alone, and
+     * half the headroom to clients. A full node lends it a quarter of the reserve, because flushes of deletes still add
+     * SSTables.
+     */
     public long mergeRoom(boolean isFull) {
         return Math.min(room(), isFull ? headroom() + baseBytes / 4 : headroom() / 2);
     }
 
-    /** Whether further tombstones fit into the log, and then into the files. */
+    /**
+     * Whether further tombstones fit into the log, and then into the files. Pending writes count only up to a limit: if
+     * another program has filled the disk, they may not fit at all until deletes have made them smaller.
+     */
     boolean takesDeletes() {
         return room() - Math.min(pendingBytes, baseBytes / 32) > baseBytes / 32;
     }
@@ -86,7 +94,9 @@ public record DiskBudget(
             // what the next starts need.
             return headroom() < -baseBytes / 8 ? Math.min(ballastBytes, Ballast.START_BYTES) : ballastBytes;
         }
+        // The ballast grows with the data, so that an empty node takes little of the disk.
         long wanted = Math.min(baseBytes / 8 + liveBytes + pendingBytes, baseBytes / 2) + extraReserve();
+        // A size near the wanted one stays, or the file would be resized and fsynced after every few writes.
         boolean isClose = ballastBytes > wanted - baseBytes / 64 && ballastBytes < wanted + baseBytes / 8;
         return isClose ? ballastBytes : wanted;
     }

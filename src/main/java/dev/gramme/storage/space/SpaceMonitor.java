@@ -38,13 +38,18 @@ public final class SpaceMonitor {
     private final Ballast ballast;
     private final Runnable onStatusChange;
     private final Thread thread;
+
+    /** False if no reserve is configured. The node is then full only when the disk refuses a write. */
     private final boolean isEnforced;
 
     private volatile DiskBudget budget = new DiskBudget(0, Long.MAX_VALUE, 0, 0, 0, 0, 0);
     private volatile boolean isFull;
     private volatile boolean stopping;
 
-    /** The memtables may grow to this size before the next measurement. */
+    /**
+     * The memtables may grow to this size before the next measurement. Without a limit, a burst of writes between two
+     * measurements could use up the reserve.
+     */
     private volatile long maxUnflushedBytes = Long.MAX_VALUE;
 
     public SpaceMonitor(StateAndHintStores stores, LogWriter writer, CommitLog log, Runnable onStatusChange) {
@@ -81,6 +86,7 @@ public final class SpaceMonitor {
     }
 
     public boolean takesDeletes() {
+        // Not isFull(), which includes a full log: that refuses writes by itself.
         return !isFull || budget.takesDeletes();
     }
 
@@ -90,6 +96,7 @@ public final class SpaceMonitor {
 
     /** Whether a memtable of this size may be flushed now. */
     public boolean mayFlush(long bytes) {
+        // With ample headroom, a checkpoint need not ask the file system again for each of its files.
         return bytes == 0 || tightness() == 0 || measure().mayFlush(bytes);
     }
 
@@ -139,8 +146,9 @@ public final class SpaceMonitor {
             return budget;
         }
         if (isEnforced) {
-            // An unflushed write counts twice, so the memtables get half the headroom. Without the margin, values would
-            // be refused while a little headroom is left, and the node would not report that it is full.
+            // An unflushed write counts twice, so the memtables get half the headroom. The added sixteenth of the
+            // reserve lets them use up the last of it. Otherwise values would be refused while a little is left, and
+            // the node would never report that it is full.
             maxUnflushedBytes = unflushed + budget.headroom() / 2 + budget.baseBytes() / 16;
             if (isFull != budget.isFull(isFull)) {
                 isFull = !isFull;

@@ -47,6 +47,7 @@ public final class Batch implements Changes {
 
     @Override
     public @Nullable MemtableEntry get(byte[] rowKey, int maxBytes) {
+        // The entries are whole objects in memory already, so cutting one to maxBytes would save nothing.
         return byToken.get(rowKey);
     }
 }

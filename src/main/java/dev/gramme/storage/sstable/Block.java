@@ -52,7 +52,10 @@ final class Block {
         return end;
     }
 
-    /** Returns this block as it is stored, if it has the same entries and the same end as {@code other}. */
+    /**
+     * Returns this block as it is stored, if it has the same entries and the same end as {@code other}; otherwise null.
+     * A merge then need not compress it again.
+     */
     byte @Nullable [] packedIfEqual(ByteWriter other) {
         byte[] bytes = entries.array();
         return Arrays.equals(bytes, entries.position(), bytes.length, other.array(), 0, other.size()) ? packed : null;

@@ -49,11 +49,14 @@ final class BlockSstable implements Sstable {
     private final FilterCache cache;
     /** By filter, its handle in the cache; 0 if it was never loaded. Each filter covers one range of tokens. */
     private final AtomicLongArray filterHandles;
-    /** By cause, from the first search that finds the SSTable due. */
+    /** By the cause of the {@link Deadlines}. They are created only when a search first finds something due here. */
     private final Map<Integer, Deadlines.Slices> slices = new ConcurrentHashMap<>();
     /** Null until a page of records needs them. */
     private volatile @Nullable ParentFilters parents;
-    /** The newest first. Threads may overwrite each other's additions, which only costs a read. */
+    /**
+     * Prefixes for which listings have found nothing here, the newest first, so that repeating such a listing reads no
+     * block. Threads may overwrite each other's additions, which only costs a read.
+     */
     private volatile List<byte[]> emptyPrefixes = List.of();
 
     /** @param filterHandles of those first filters that are in the cache already */
@@ -196,9 +199,10 @@ final class BlockSstable implements Sstable {
 
     @Override
     public byte[] endOfStretch(byte[] key, boolean backwards) {
-        Cursor<byte[], byte[]> stretches = pages(keyOfStretch(key), false);
+        Cursor<byte[], byte[]> stretches = pages(keyOfStretch(key), /* backwards= */ false);
         return store.checked(() -> {
             byte[] page = stretches.hasNext() ? stretches.next() : null;
+            // This is the first stretch that ends at the key or later. If it also begins later, none includes the key.
             if (page == null || Arrays.compareUnsigned(stretches.getValue(), key) > 0) {
                 return key;
             }
@@ -206,8 +210,9 @@ final class BlockSstable implements Sstable {
         });
     }
 
+    /** Reads the pages from the {@link ParentFilters} on, only so that the scrub verifies their checksums. */
     void readListingAids() {
-        Cursor<byte[], byte[]> rest = pages(ParentFilters.STARTS, false);
+        Cursor<byte[], byte[]> rest = pages(ParentFilters.STARTS, /* backwards= */ false);
         while (store.checked(rest::hasNext)) {
             rest.next();
         }
@@ -217,7 +222,7 @@ final class BlockSstable implements Sstable {
     BlockSstable copyTo(PartitionFile target, Progress progress) {
         long copyId = target.newSstableId();
         PendingPages copied = new PendingPages(target, mapName(copyId), map -> {});
-        Cursor<byte[], byte[]> all = pages(null, false);
+        Cursor<byte[], byte[]> all = pages(null, /* backwards= */ false);
         while (store.checked(all::hasNext)) {
             copied.add(all.next(), all.getValue());
             progress.advance(all.getValue().length);
@@ -257,7 +262,7 @@ final class BlockSstable implements Sstable {
 
     @Override
     public EntryCursor digests(byte[] from) {
-        return hasDigestPages() ? new DigestPages(store, this, from).entries() : cursor(from, false);
+        return hasDigestPages() ? new DigestPages(store, this, from).entries() : cursor(from, /* backwards= */ false);
     }
 
     @Override
@@ -292,7 +297,7 @@ final class BlockSstable implements Sstable {
             if (next != null || end[0] != block.start()[0]) {
                 return next;
             }
-            following = following == null ? pages(end, false) : following;
+            following = following == null ? pages(end, /* backwards= */ false) : following;
             block = nextBlock(following, end, found -> Arrays.equals(found.start(), end));
             entries = block.from(end);
             return entries.next();
@@ -305,7 +310,7 @@ final class BlockSstable implements Sstable {
         private EntryCursor entries;
 
         Backwards(byte[] from) {
-            preceding = pages(from, true);
+            preceding = pages(from, /* backwards= */ true);
             block = nextBlock(preceding, from, found -> found.covers(from));
             entries = block.below(from);
         }

@@ -7,10 +7,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The input of a flush, which writes new states and removals of keys to a partition's file as one SSTable. They come
  * from the memtable (the changes in memory) or from a file that is being rewritten. The flush goes through them several
- * times, and must find the same ones each time.
+ * times, and must find the same ones each time, although clients go on writing.
  *
  * <p>Each change is identified by its {@code rowKey}: the key as {@code StateKeys} encodes it. The iterators return
- * these, and may include keys for which {@link #get} returns null.
+ * these, and may include keys that were first written after the flush began, for which {@link #get} returns null.
  */
 public interface Changes {
     /**

@@ -50,6 +50,7 @@ public final class Compression {
                         .putInt(length)
                         .array();
             }
+            // Neighbouring inputs tend to be alike, so each failure in a row skips one more attempt.
             toSkip = Math.min(MAX_SKIPPED, failures++);
         }
         return ByteBuffer.allocate(Integer.BYTES + length)
@@ -60,6 +61,7 @@ public final class Compression {
 
     /** Judges a long input by samples, because an attempt on an image or an archive costs more than storing it. */
     private boolean mayCompress(byte[] bytes, int length) {
+        // The samples would be over a third of this input, so they would save little.
         if (length < 3 * SAMPLES * SAMPLE_BYTES) {
             return true;
         }

@@ -93,7 +93,7 @@ public final class Deadlines {
         }
     }
 
-    /** The cause of the time in an item's attribute. */
+    /** The cause of the time in an item's attribute. It is odd, so that it is never {@link #PURGE} or {@link #STUB}. */
     public static int causeOf(String bucket, String attribute) {
         return (bucket + '/' + attribute).hashCode() | 1;
     }
@@ -126,7 +126,10 @@ public final class Deadlines {
                 : new ByteWriter(16).int32(STUB).int64(millis).toBytes().array();
     }
 
-    /** The bytes that precede the keys of the {@link #STUB} deadlines. No bucket's name begins with a zero. */
+    /**
+     * The bytes that precede the keys of the {@link #STUB} deadlines. They share a section with the items' times, and
+     * can't collide with these, because no bucket's name begins with a zero.
+     */
     public static byte[] stubIndex() {
         return Section.ITEM_TIMES.key(new byte[1]);
     }
@@ -170,6 +173,7 @@ public final class Deadlines {
                 return true;
             }
         }
+        // No deadlines means UNKNOWN: the caller must read the state to find out.
         return deadlines.length == 0;
     }
 

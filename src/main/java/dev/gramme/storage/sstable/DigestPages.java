@@ -51,6 +51,8 @@ final class DigestPages {
     }
 
     private @Nullable Block nextPage() {
+        // A page is stored under its first key, so the one that covers "from" is found by a search backwards. Pages may
+        // be missing, so that one may end too early.
         if (rest == null) {
             rest = from;
             if (read(sstable.pages(keyOf(from), /* backwards= */ true)) instanceof Block first && first.covers(from)) {
@@ -58,7 +60,7 @@ final class DigestPages {
                 return first;
             }
         }
-        following = following == null ? sstable.pages(keyOf(rest), false) : following;
+        following = following == null ? sstable.pages(keyOf(rest), /* backwards= */ false) : following;
         return read(following);
     }
 
@@ -84,6 +86,7 @@ final class DigestPages {
             public @Nullable SstableEntry next() {
                 SstableEntry next = entries.next();
                 while (next == null || Arrays.compareUnsigned(next.key(), end) >= 0) {
+                    // The first byte of a key is its section, so the states have ended.
                     if (end[0] != from[0]) {
                         return null;
                     }
@@ -101,7 +104,7 @@ final class DigestPages {
                     ahead = null;
                 } else {
                     // No page covers this key. Read the states up to the next page, if there is one.
-                    entries = sstable.cursor(key, false);
+                    entries = sstable.cursor(key, /* backwards= */ false);
                     end = page == null ? BlockSstable.END_OF_BLOCKS : page.start();
                     ahead = page;
                 }
@@ -111,7 +114,7 @@ final class DigestPages {
 
     /** Returns the SSTable's states, and fails if a page does not list exactly those of its range. */
     EntryCursor checkedStates() {
-        EntryCursor states = sstable.cursor(from, false);
+        EntryCursor states = sstable.cursor(from, /* backwards= */ false);
         return new EntryCursor() {
             private @Nullable Block page = nextPage();
             private EntryCursor listed = page == null ? EMPTY : page.from(from);
@@ -174,6 +177,8 @@ final class DigestPages {
         /** A block of states that takes {@code storedBytes} has ended before the key {@code end}. */
         void blockEnded(byte[] end, long storedBytes) {
             stateBytes += storedBytes;
+            // A short page is continued, unless the next key belongs to another section, so that these were the last
+            // states.
             if (page.size() < PAGE_BYTES && end[0] == start[0]) {
                 return;
             }

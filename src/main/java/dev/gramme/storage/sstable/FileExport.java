@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * travel as they are stored, without being decompressed.
  *
  * <p>The file has one MVStore map for each SSTable, and one for the large values. A piece has two parts for each page:
- * its {@link Place}, and its contents. The large values are map 0, and the SSTables are numbered from 1, the newest
- * first. The last piece ends with one more part, for the manifest: the number of SSTables, and the file's totals.
+ * its {@link Place} (map and key), and its contents. The large values are map 0, and the SSTables are numbered from 1,
+ * the newest first. The last piece ends with one more part, for the manifest: the number of SSTables, and the file's
+ * totals.
  */
 public final class FileExport {
     static final int VALUES = 0;
@@ -56,6 +57,7 @@ public final class FileExport {
             while (pages != null && pages.hasNext()) {
                 Bytes place = new Place(map, Bytes.of(pages.next())).encode();
                 bytes += place.size() + pages.getValue().length;
+                // The first page is sent whatever its size, or a large value would stop the transfer for ever.
                 if (bytes > maxBytes && !parts.isEmpty()) {
                     return new FileTransferStore.Piece(parts, place);
                 }
@@ -72,6 +74,6 @@ public final class FileExport {
     private static @Nullable Cursor<byte[], byte[]> pages(Snapshot file, int map, byte @Nullable [] from) {
         return map == VALUES
                 ? file.values().pages(from, file.manifest().nextValueId())
-                : file.manifest().sstables().get(map - 1).pages(from, false);
+                : file.manifest().sstables().get(map - 1).pages(from, /* backwards= */ false);
     }
 }

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * alternates the place of a page (map and key) with the page's contents, which are stored unchanged. The last piece
  * ends with the manifest, which makes the SSTables valid.
  *
- * <p>After the last piece, {@link #check} reads the states, and removes those that this node must not keep. It skips an
- * SSTable if its {@link StateTraits} show that there are none, and its size shows that no page is missing. Not
- * thread-safe.
+ * <p>After the last piece, {@link #check} reads the states, and removes those that this node must not take over without
+ * a merge, such as locked keys. It skips an SSTable if its {@link StateTraits} show that there are none, and its size
+ * shows that no page is missing. Not thread-safe.
  */
 public final class FileImport {
     private final FileRewrite rewrite;
@@ -138,8 +138,8 @@ public final class FileImport {
                 sstables.add(sstable);
             }
         }
-        EntryCursor states = MergingCursor.over(sstables, Section.STATES.start(), false);
-        EntryCursor rows = MergingCursor.over(sstables, Section.RECORDS.start(), false);
+        EntryCursor states = MergingCursor.over(sstables, Section.STATES.start(), /* backwards= */ false);
+        EntryCursor rows = MergingCursor.over(sstables, Section.RECORDS.start(), /* backwards= */ false);
         return () -> states.next() instanceof SstableEntry state ? state : rows.next();
     }
 
@@ -151,6 +151,8 @@ public final class FileImport {
         Key key = entry.section() == Section.STATES
                 ? StateKeys.key(entry.name())
                 : IndexKeys.key(entry.name(), file.partitions());
+        // Only a state without large values is sure to be readable. If it is fine but outdated, the newer one is in a
+        // skipped SSTable or checked by itself.
         if (entry.kind() == SstableEntry.Kind.PLAIN && keeps.test(key, whole.state(entry))) {
             return;
         }
@@ -161,7 +163,10 @@ public final class FileImport {
         }
     }
 
-    /** About how many keys with a value {@link #check} has kept. It is 1 for a file of tombstones. */
+    /**
+     * About how many keys with a value {@link #check} has kept. It is at least 1, even for a file of tombstones,
+     * because a file transfer reports 0 to say that it has installed nothing.
+     */
     public long keys() {
         return Math.max(1, keys);
     }

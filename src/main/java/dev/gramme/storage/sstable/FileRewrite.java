@@ -28,7 +28,7 @@ public final class FileRewrite implements AutoCloseable {
     /** The original's SSTables at the last catch-up. */
     private List<Sstable> copiedSstables = List.of();
 
-    /** The original's large values with lower ids were copied as they are. */
+    /** The original's large values with ids below this one were copied already. */
     private long copiedValues;
 
     private boolean isFinished;
@@ -107,11 +107,13 @@ public final class FileRewrite implements AutoCloseable {
 
     private long catchUp(Snapshot original, Progress progress, boolean merges) {
         List<Sstable> missing = new ArrayList<>(original.sstables());
+        // Only the oldest SSTables can be left out. Once a merge has replaced one, all newer ones are written again, or
+        // its older states would end up on top of theirs.
         while (!missing.isEmpty() && copiedSstables.contains(missing.getLast())) {
             missing.removeLast();
         }
         long bytes = 0;
-        EntryCursor entries = MergingCursor.over(missing, Section.STATES.start(), false);
+        EntryCursor entries = MergingCursor.over(missing, Section.STATES.start(), /* backwards= */ false);
         for (SstableEntry entry = entries.next(); entry != null; entry = entries.next()) {
             MemtableEntry state = original.encoded(entry);
             if (add(entry.name(), state) && merges) {
@@ -135,7 +137,9 @@ public final class FileRewrite implements AutoCloseable {
         return isFull;
     }
 
-    /** Merges the full tiers of up to {@code maxBytes}, so that {@link #add} leaves few SSTables. */
+    /**
+     * Merges each {@link Tier} that is due and has at most {@code maxBytes}, so that {@link #add} leaves few SSTables.
+     */
     public void mergeTiers(long maxBytes) {
         for (Tier tier = newFile.fullTier();
                 tier.sstables() > 0 && tier.bytes() <= maxBytes;

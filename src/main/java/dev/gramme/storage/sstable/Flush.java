@@ -54,11 +54,17 @@ final class Flush {
     private boolean hasPurgeTimes;
     private boolean hasStubTimes;
     private boolean hasItems;
-    /** The first change's header. Most others are of the same kind, which saves the pass by name a search for each. */
+    /**
+     * The first change's header. The pass by name needs only each change's visibility, and whether it is a removal.
+     * Most changes agree with the first in both, so that pass need not search the memtable for them.
+     */
     private @Nullable MemtableEntry usual;
     /** By {@link #slotOf}, the keys that may differ from {@link #usual} in their visibility, or in being removed. */
     private final BitSet unusual = new BitSet();
-    /** From the pass for purges, in token order, the first expiry of each change whose visibility is uncertain. */
+    /**
+     * In token order, the first expiry of each change whose visibility is uncertain. The pass for purges notes them, so
+     * that the pass for stubs need not decode the states again.
+     */
     private final LongStream.Builder firstExpiries = LongStream.builder();
 
     private final PendingPages values;
@@ -85,8 +91,8 @@ final class Flush {
         sstable.addAll(entries(
                 changes.byToken(READ_AHEAD_BYTES),
                 (rowKey, header) -> StateKeys.hasSortKey(rowKey) ? header(rowKey, header) : state(rowKey)));
-        sstable.addAll(entries(changes.byName(true), (rowKey, header) -> state(rowKey)));
-        sstable.addAll(entries(changes.byName(false), this::headerOfSameKind, this::name));
+        sstable.addAll(entries(changes.byName(/* withSortKey= */ true), (rowKey, header) -> state(rowKey)));
+        sstable.addAll(entries(changes.byName(/* withSortKey= */ false), this::headerOfSameKind, this::name));
         if (hasPurgeTimes) {
             sstable.addAll(entries(changes.byToken(READ_AHEAD_BYTES), this::purgeTime));
         }
@@ -99,13 +105,14 @@ final class Flush {
         if (hasItems) {
             sstable.addAll(new MergingCursor(
                     List.of(
-                            entries(changes.byName(false), this::itemTimes),
-                            entries(changes.byName(true), this::itemTimes)),
-                    false));
+                            entries(changes.byName(/* withSortKey= */ false), this::itemTimes),
+                            entries(changes.byName(/* withSortKey= */ true), this::itemTimes)),
+                    /* backwards= */ false));
         }
         buckets.forEach(
                 (bucket, sums) -> sstable.add(SstableEntry.plain(Section.BUCKETS.key(bucket), Sums.encode(sums))));
         sstable.add(SstableEntry.plain(Section.LEAVES.start(), Sums.encode(leaves)));
+        // The partition was dropped between the passes, so the sections may not agree with each other.
         if (changes.isDiscarded()) {
             throw discarded();
         }
@@ -215,6 +222,8 @@ final class Flush {
     private LargeValues.Reference keepOrStore(Bytes value, List<LargeValues.Reference> unused) {
         int checksum = LargeValues.checksum(value);
         for (int i = 0; i < unused.size(); i++) {
+            // The new state may differ only in a ballot, a lock or another sibling. Its large value then stays where it
+            // is.
             if (unused.get(i).checksum() == checksum
                     && before.values().read(unused.get(i)).equals(value)) {
                 return unused.remove(i);
@@ -238,6 +247,7 @@ final class Flush {
             sums[0] += sign;
             sums[1] += (long) sign * state.bytes();
         }
+        // The replaced state counts too, because a removal marker must hide its deadlines in older SSTables.
         hasPurgeTimes |= state.visibility() != Visibility.VISIBLE;
         hasStubTimes |= state.visibility() == Visibility.UNCERTAIN;
         hasItems |= key.bucket().startsWith(TableBuckets.PREFIX);
@@ -262,6 +272,8 @@ final class Flush {
     private @Nullable SstableEntry purgeTime(byte[] rowKey, MemtableEntry change) {
         byte[] key = Section.PURGE_TIMES.key(rowKey);
         if (change.visibility() == Visibility.VISIBLE) {
+            // A live value has no purge time. Hide that of the replaced state, unless it is known to have been live
+            // too.
             return keepsVisibility(rowKey, change) ? null : SstableEntry.removal(key, rowKey);
         }
         VersionSet state = whole(rowKey).state();

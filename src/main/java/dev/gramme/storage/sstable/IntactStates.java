@@ -34,7 +34,7 @@ public final class IntactStates {
         this.partition = partition;
         this.partitions = partitions;
         this.sources = file.sstables().stream().map(ReadableEntries::new).toList();
-        this.merged = new MergingCursor(List.copyOf(sources), false);
+        this.merged = new MergingCursor(List.copyOf(sources), /* backwards= */ false);
     }
 
     /** Returns the state of one key as a salvage would: empty if the key may lie in the damage. */
@@ -77,7 +77,10 @@ public final class IntactStates {
         return hasDamagedStates || sources.stream().anyMatch(source -> source.hasSkipped);
     }
 
-    /** Whether the file has readable keys of another partition, before this one or among those passed so far. */
+    /**
+     * Whether the file has readable keys of another partition, before this one or among those passed so far. The walk
+     * begins at this partition's first token, so the file's first key is looked at separately.
+     */
     public boolean hasForeignKeys() {
         try {
             return hasForeignKeys
@@ -177,7 +180,7 @@ public final class IntactStates {
 
         private EntryCursor from(int first) {
             Key start = Key.positionBefore(MerkleTree.firstTokenHigh(partition, first, partitions));
-            return sstable.cursor(Section.STATES.key(StateKeys.of(start)), false);
+            return sstable.cursor(Section.STATES.key(StateKeys.of(start)), /* backwards= */ false);
         }
 
         private @Nullable SstableEntry read() {

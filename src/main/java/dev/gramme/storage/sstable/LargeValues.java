@@ -69,6 +69,7 @@ final class LargeValues {
                     bytes.position() == 0
                             ? bytes.array()
                             : Arrays.copyOfRange(bytes.array(), bytes.position(), bytes.limit()));
+            // The page has a checksum of its own. This one also proves that it is the value that the state refers to.
             if (checksum(value) != reference.checksum) {
                 throw new IllegalStateException("the large value " + reference.id + " fails its checksum");
             }
@@ -87,7 +88,7 @@ final class LargeValues {
     /** Walks over the values with ids below {@code nextId}, in the order of their ids; null if there never were any. */
     @Nullable
     Cursor<byte[], byte[]> pages(byte @Nullable [] from, long nextId) {
-        return nextId == 0 ? null : store.checked(() -> new Cursor<>(root, from, key(nextId - 1), true));
+        return nextId == 0 ? null : store.checked(() -> new Cursor<>(root, from, key(nextId - 1), /* reverse= */ true));
     }
 
     /** Copies the values with ids from {@code firstId} and below {@code nextId} to another file. */

@@ -52,7 +52,7 @@ record Manifest(List<BlockSstable> sstables, long liveWeight, long nextValueId, 
                 in.varint("a size"));
     }
 
-    /** Puts the manifest into the store, for the next commit. */
+    /** Puts the manifest into the store, with the number of the next commit, which will write it. */
     void write(StateFile store) {
         ByteWriter out = new ByteWriter(64).u8(FORMAT).varint(store.commits() + 1);
         out.list(sstables, sstable -> out.varint(sstable.id()))

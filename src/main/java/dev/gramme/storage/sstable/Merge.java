@@ -40,9 +40,9 @@ final class Merge {
         SstableWriter output = new SstableWriter(target);
         for (Section section : Section.values()) {
             List<EntryCursor> cursors = inputs.stream()
-                    .map(sstable -> sstable.cursor(section.start(), false))
+                    .map(sstable -> sstable.cursor(section.start(), /* backwards= */ false))
                     .toList();
-            MergingCursor entries = new MergingCursor(cursors, false);
+            MergingCursor entries = new MergingCursor(cursors, /* backwards= */ false);
             for (SstableEntry entry = entries.next(); entry != null; entry = entries.next()) {
                 if (!entry.isRemoval() || mayHide(entry, older)) {
                     output.add(entry, BlockSstable.currentBlock(cursors.get(entries.source())));

@@ -34,6 +34,7 @@ public final class MergePolicy {
         long obsolete = bytes - manifest.liveSstableBytes();
         boolean isWorthwhile = obsolete > Math.max(bytes / 2, MIN_GAIN_BYTES)
                 || passedRemovals * REMOVAL_COST_BYTES > Math.max(bytes, MIN_GAIN_BYTES);
+        // With too many SSTables for one merge, the merges of tiers must reduce their number first.
         return isWorthwhile
                 && manifest.sstables().size() > 1
                 && manifest.sstables().size() <= MAX_INPUTS;
@@ -42,7 +43,7 @@ public final class MergePolicy {
     /**
      * Returns the full tier with the smallest SSTables; none if no tier is full. Tiers are cut off from the old
      * end: each reaches up to the newest SSTable that is similar in size to the largest one left. Small SSTables that
-     * lie between larger ones count among their tier.
+     * lie between larger ones count among their tier, because only adjacent ones can be merged.
      *
      * @param sstables the newest first
      */
@@ -63,7 +64,7 @@ public final class MergePolicy {
         return due;
     }
 
-    /** How many of the SSTables cover a token, on average over their range. */
+    /** How many of the SSTables cover a token, on average over their range: see {@link FileShape#dueDepth}. */
     static int depth(List<BlockSstable> sstables) {
         double covered = 0;
         long lowest = Long.MAX_VALUE;
@@ -78,6 +79,7 @@ public final class MergePolicy {
                 highest = Math.max(highest, last);
             }
         }
+        // There is no range to divide by if all SSTables have the same single token, and then they all overlap.
         return highest <= lowest ? sstables.size() : (int) Math.ceil(covered / (highest - lowest));
     }
 }

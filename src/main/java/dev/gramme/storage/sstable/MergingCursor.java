@@ -68,7 +68,7 @@ final class MergingCursor implements EntryCursor {
         return head.entry;
     }
 
-    /** The position of the source whose entry was returned last. */
+    /** The position of the source whose entry was returned last: the newest of those that had its key. */
     int source() {
         return taken.nextSetBit(0);
     }

@@ -25,6 +25,7 @@ public final class OldLeaves {
     public OldLeaves(StateFile store) {
         this.entries = store.map(LEAVES);
         this.differences = store.map(DIFFERENCES);
+        // Damage can make a map seem empty, and the leaves would then claim that the partition has no keys.
         if (!entries.containsKey(NUMBER_OF_LEAVES)) {
             throw new IllegalStateException("it has records, but no leaves over them");
         }

@@ -78,6 +78,8 @@ final class OldTree implements Sstable {
             return section == Section.RECORDS ? rows : states;
         }
         if (names == null) {
+            // The earlier release had no such index, or had not finished it. Listings must wait for the file's
+            // conversion.
             throw new IndexNotReadyException("the index of " + store.file() + " is being built");
         }
         return names;
@@ -99,13 +101,13 @@ final class OldTree implements Sstable {
         byte[] name = Arrays.copyOfRange(from, 1, from.length);
         return switch (section) {
             case STATES, RECORDS, NAMES -> entries(section, name, backwards);
-            case PURGE_TIMES -> deadlines(section, entries(Section.STATES, name, false));
+            case PURGE_TIMES -> deadlines(section, entries(Section.STATES, name, /* backwards= */ false));
             case ITEM_TIMES ->
                 new MergingCursor(
                         List.of(
-                                deadlines(section, entries(Section.NAMES, name, false)),
-                                deadlines(section, entries(Section.RECORDS, name, false))),
-                        false);
+                                deadlines(section, entries(Section.NAMES, name, /* backwards= */ false)),
+                                deadlines(section, entries(Section.RECORDS, name, /* backwards= */ false))),
+                        /* backwards= */ false);
             case BUCKETS -> new BucketSizes(name);
             case LEAVES ->
                 EntryCursor.of(
@@ -120,6 +122,7 @@ final class OldTree implements Sstable {
         return () -> {
             while (store.checked(cursor::hasNext)) {
                 byte[] name = cursor.next();
+                // MVStore's cursor includes its first key in both directions, but a walk backwards must begin below it.
                 if (!backwards || !Arrays.equals(name, from)) {
                     return entry(section, name, cursor.getValue());
                 }
@@ -133,6 +136,7 @@ final class OldTree implements Sstable {
             return SstableEntry.plain(section.key(name), stored);
         }
         Visibility known = StateFormat.visibility(store.file(), name, stored);
+        // Files from before format 11 don't store the visibility, so the state must be decoded.
         Visibility visibility = known == null ? Visibility.of(store.decode(name, stored)) : known;
         ByteWriter value = new ByteWriter(MemtableEntry.HEADER_BYTES + stored.length);
         value.int64(StateFormat.digest(store.file(), name, stored)).u8(visibility.ordinal());

@@ -35,7 +35,7 @@ final class ParentFilters {
     private final UnaryOperator<byte[]> pages;
 
     /**
-     * @param list the page {@link #STARTS}
+     * @param list the page {@link #STARTS}; null if the SSTable lacks it
      * @param pages reads a page of the SSTable
      */
     ParentFilters(byte @Nullable [] list, FilterCache cache, UnaryOperator<byte[]> pages) {
@@ -51,6 +51,7 @@ final class ParentFilters {
             return true;
         }
         int found = Collections.binarySearch(starts, parent);
+        // The last filter that starts at or before the parent; -1 if the parent precedes them all.
         int filter = found >= 0 ? found : -found - 2;
         return filter >= 0 && cache.askOrLoad(handles, filter, Hashes.fnv(parent), () -> pages.apply(keyOf(filter)));
     }
@@ -77,6 +78,7 @@ final class ParentFilters {
         /** @param key of the next entry in {@link Section#RECORDS} */
         void add(byte[] key) {
             int shared = Arrays.mismatch(lastParent, key);
+            // This is another record of the same parent, which the filter has already.
             if (shared > 0 && shared == lastParent.length) {
                 return;
             }
@@ -84,6 +86,7 @@ final class ParentFilters {
                 endFilter();
             }
             if (count == 0) {
+                // The shortest prefix that lies above the previous parent, because the list stays in memory.
                 starts.add(Bytes.of(Arrays.copyOf(key, shared + 1)));
             }
             lastParent = Arrays.copyOf(key, IndexKeys.startOfSortKey(key, 1));

@@ -73,6 +73,7 @@ public final class PartitionFile {
         this.partitions = partitions;
         this.filters = filters;
         this.guard = guard;
+        // Only earlier releases put states into the store's own B-tree.
         this.oldTree = store.fileVersion().rows() == 0 ? null : new OldTree(store, partitions);
         Manifest manifest = Manifest.read(store, filters);
         this.lastSstableId = new AtomicLong(
@@ -194,6 +195,7 @@ public final class PartitionFile {
                 return false;
             }
         }
+        // An old B-tree has no Bloom filter, so it may have any key.
         return oldTree == null;
     }
 
@@ -218,6 +220,8 @@ public final class PartitionFile {
     }
 
     private List<BlockSstable> dueSstables(Manifest manifest) {
+        // An old B-tree can't be merged within the file, so the markers that hide its keys would all stay. Its
+        // conversion removes the garbage instead.
         return oldTree == null && MergePolicy.mustMergeAll(manifest, passedRemovals.sum())
                 ? manifest.sstables()
                 : MergePolicy.fullTier(
@@ -260,6 +264,7 @@ public final class PartitionFile {
     }
 
     private void merge(Function<Manifest, List<BlockSstable>> choice, Progress progress) {
+        // This merge may have interrupted another merge or a rewrite, whose reservation must hold again afterwards.
         Sstable reservedBefore = newestReserved;
         try (Snapshot before = snapshot()) {
             List<BlockSstable> inputs = choice.apply(before.manifest());

@@ -34,8 +34,8 @@ final class PendingPages {
     }
 
     /**
-     * About how much of the file a page takes. A file transfer compares the sum with the one in the summary of the
-     * SSTable.
+     * About how much of the file a page takes. The key counts twice, because the parent page has it too. A file
+     * transfer compares the sum with the one in the SSTable's summary, to notice missing pages.
      */
     static long storedBytes(byte[] key, byte[] value) {
         return PAGE_OVERHEAD_BYTES + 2L * key.length + value.length;

@@ -4,8 +4,9 @@ import java.util.stream.LongStream;
 
 /**
  * The original of a {@link FileRewrite}, while flushes go on adding SSTables to it. It holds the snapshot that the
- * rewrite reads in its current round, and keeps merges away from that snapshot's SSTables. Otherwise they could discard
- * the marker of a purged key that the rewrite already has.
+ * rewrite reads in its current round, and keeps merges away from that snapshot's SSTables. Say that the rewrite has
+ * copied a key, which is then purged. A merge of the old SSTable with the new one would discard both the key and its
+ * removal marker, so the rewrite would never learn of the purge.
  *
  * <p>The constructor, {@link #bytesBehind} and {@link #advance} must not overlap with a flush.
  */
@@ -47,7 +48,10 @@ public final class RewriteSource implements AutoCloseable {
         removedSince = LongStream.builder();
     }
 
-    /** The ids of the large values that were removed between the previous snapshot and this one. */
+    /**
+     * The ids of the large values that were removed between the previous snapshot and this one. The rewrite may have
+     * copied them already, and must remove them too, because nothing else would.
+     */
     LongStream removedValues() {
         return LongStream.of(removedValues);
     }

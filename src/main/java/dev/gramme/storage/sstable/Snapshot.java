@@ -61,7 +61,7 @@ public final class Snapshot implements AutoCloseable {
         this.unpin = store.pin();
     }
 
-    /** Adds a user. Returns false if the last one has gone. */
+    /** Adds a user. Returns false if the last one has gone, because commits may have overwritten its pages since. */
     boolean retain() {
         return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
@@ -168,7 +168,10 @@ public final class Snapshot implements AutoCloseable {
         return stubs.orElseGet(() -> state(entry));
     }
 
-    /** As {@link #state}. The stored digest stays, so that the scrub still finds a state that does not match it. */
+    /**
+     * As {@link #state}. It keeps the stored digest instead of computing it again, so that a rewrite does not hide a
+     * corrupt state from the scrub.
+     */
     MemtableEntry encoded(SstableEntry entry) {
         SstableEntry whole = withState(entry);
         return switch (whole.kind()) {
@@ -220,7 +223,7 @@ public final class Snapshot implements AutoCloseable {
                         || blocks.summary().overlaps(firstToken, isBeyond))
                 .map(sstable -> sstable.digests(from))
                 .toList();
-        return countingRemovals(new MergingCursor(cursors, false));
+        return countingRemovals(new MergingCursor(cursors, /* backwards= */ false));
     }
 
     /**
@@ -232,12 +235,12 @@ public final class Snapshot implements AutoCloseable {
         return MergingCursor.over(
                 sstables.stream().filter(sstable -> sstable.mayContain(token)).toList(),
                 Section.STATES.key(firstRowKey),
-                false);
+                /* backwards= */ false);
     }
 
     /** As {@link #cursor}, over ascending cursors of some of the SSTables, the newest first. */
     public EntryCursor merged(List<EntryCursor> ofSstables) {
-        return countingRemovals(new MergingCursor(ofSstables, false));
+        return countingRemovals(new MergingCursor(ofSstables, /* backwards= */ false));
     }
 
     private EntryCursor countingRemovals(EntryCursor merged) {
@@ -264,7 +267,7 @@ public final class Snapshot implements AutoCloseable {
                 return next;
             });
         }
-        return new MergingCursor(cursors, false);
+        return new MergingCursor(cursors, /* backwards= */ false);
     }
 
     /**
@@ -286,7 +289,7 @@ public final class Snapshot implements AutoCloseable {
     public long[] leaves() {
         long[] leaves = new long[MerkleTree.LEAVES];
         for (Sstable sstable : sstables) {
-            if (sstable.cursor(Section.LEAVES.start(), false).next() instanceof SstableEntry sums) {
+            if (sstable.cursor(Section.LEAVES.start(), /* backwards= */ false).next() instanceof SstableEntry sums) {
                 Sums.addTo(leaves, sums.value());
             }
         }
@@ -297,8 +300,10 @@ public final class Snapshot implements AutoCloseable {
     public List<BucketPage.BucketSize> buckets(String after, int limit) {
         List<BucketPage.BucketSize> buckets = new ArrayList<>();
         EntryCursor entries =
-                cursor(Section.BUCKETS.key(Bytes.utf8(after).next().array()), false);
+                cursor(Section.BUCKETS.key(Bytes.utf8(after).next().array()), /* backwards= */ false);
         while (buckets.size() < limit && entries.next() instanceof SstableEntry entry) {
+            // Keys and bytes. In a file of an earlier release they are estimates, from which deletes may subtract too
+            // much.
             long[] sums = Sums.addTo(new long[2], entry.value());
             buckets.add(new BucketPage.BucketSize(
                     Bytes.of(entry.name()).text(), Math.max(0, sums[0]), Math.max(0, sums[1])));

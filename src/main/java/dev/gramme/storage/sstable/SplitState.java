@@ -57,6 +57,8 @@ final class SplitState {
             }
         }
         StateCodec.write(out, withParts(state, parts.iterator()));
+        // Some value will expire and be replaced by a stub, which can't be made without reading it. So make the stubs
+        // now, while the values are in memory.
         if (Stub.firstExpiry(state) != Stub.NEVER) {
             VersionSet stubs = Stub.inPlaceOfExpired(state, Long.MAX_VALUE);
             if (StateCodec.sizeHint(stubs) < LargeValues.MIN_BYTES) {

@@ -50,12 +50,12 @@ public sealed interface Sstable permits BlockSstable, OldTree {
 
     /** As {@link #cursor} upwards in {@code STATES}, but may return only the headers, which reads much less. */
     default EntryCursor digests(byte[] from) {
-        return cursor(from, false);
+        return cursor(from, /* backwards= */ false);
     }
 
     /** As {@link #cursor} upwards in {@code STATES}, but fails where {@link #digests} would differ. */
     default EntryCursor statesWithDigestCheck(byte[] from) {
-        return cursor(from, false);
+        return cursor(from, /* backwards= */ false);
     }
 
     /**

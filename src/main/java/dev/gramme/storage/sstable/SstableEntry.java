@@ -94,8 +94,8 @@ public record SstableEntry(byte[] key, Kind kind, byte[] value) {
     }
 
     /**
-     * The entry's size if it holds a state or removes one, and 0 for headers and index entries. Comparing the weight of
-     * the current states with that of all entries tells how much of a file is obsolete.
+     * The entry's size if it holds a state or removes one, and 0 for headers and index entries, so that each key counts
+     * once. Comparing the weight of the current states with that of all entries tells how much of a file is obsolete.
      */
     int weight() {
         return section() == Section.RECORDS || (section() == Section.STATES && !isHeader()) ? bytes() : 0;

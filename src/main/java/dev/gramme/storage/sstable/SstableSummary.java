@@ -59,7 +59,12 @@ record SstableSummary(
         return new SstableSummary(sections, storedBytes, weight, filterStarts, lastToken, earliest);
     }
 
-    /** Whether the SSTable's tokens reach into the range from {@code first} up to those that are beyond it. */
+    /**
+     * Whether the SSTable may have tokens in the range that a scan reads.
+     *
+     * @param first the range's first token
+     * @param isBeyond whether a token lies behind the range's end. It is asked only about tokens above {@code first}
+     */
     boolean overlaps(long first, LongPredicate isBeyond) {
         return filterStarts.length > 0
                 && Long.compareUnsigned(first, lastToken) <= 0

@@ -27,7 +27,10 @@ final class SstableWriter {
     private static final int STATE_BLOCK_BYTES = 4 << 10;
     /** A shorter {@linkplain Sstable#endOfStretch stretch} is not recorded, because it hardly fills a block. */
     private static final int MIN_STRETCH_ENTRIES = 128;
-    /** After so many adjacent blocks of one input, it is worth one short block to get in step with that input. */
+    /**
+     * When a merge has taken this many blocks in a row from one input, more are likely to follow. It then ends one
+     * block early, so that its next blocks equal those of the input, and need not be compressed again.
+     */
     private static final int MIN_STREAK_BLOCKS = 8;
 
     /** A smaller SSTable is quickly read, and gets no {@link StateTraits}. */
@@ -66,7 +69,10 @@ final class SstableWriter {
 
     private long weight;
 
-    /** Null if a state could not be decoded. */
+    /**
+     * A summary of the states, by which the receiver of a file transfer can avoid reading them. Null if a state could
+     * not be decoded.
+     */
     private @Nullable StateTraits traits = new StateTraits();
 
     SstableWriter(PartitionFile file) {
@@ -96,6 +102,7 @@ final class SstableWriter {
      */
     void add(SstableEntry entry, @Nullable Block source) {
         Section section = entry.section();
+        // All differences are 0, and a missing entry says the same.
         if (section.isSummed() && entry.value().length == 0) {
             return;
         }
@@ -196,6 +203,7 @@ final class SstableWriter {
     }
 
     private void addToken(long token) {
+        // Several keys may share a token. It must lie in only one filter, because a read finds that by its first token.
         if (tokenCount > 0 && token == lastToken) {
             return;
         }
@@ -222,6 +230,7 @@ final class SstableWriter {
      * @param change receives the current manifest and the SSTable, or an empty list if the SSTable has no entries
      */
     void finish(BiFunction<Manifest, List<BlockSstable>, Manifest> change) {
+        // Nothing is left, as when a merge has dropped every key together with its removal marker.
         if (sections == 0) {
             file.commit(manifest -> change.apply(manifest, List.of()));
             return;

@@ -26,6 +26,7 @@ public record StateHeader(long digest, Visibility visibility, int bytes) {
         if (StateCodec.sizeHint(state) >= LargeValues.MIN_BYTES) {
             return null;
         }
+        // The hint above has only saved encoding a large state. It is an estimate, so the exact size decides.
         int bytes = MemtableEntry.sizeOf(state);
         return bytes < LargeValues.MIN_BYTES ? new StateHeader(digest, Visibility.of(state), bytes) : null;
     }

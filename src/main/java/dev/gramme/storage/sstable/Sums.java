@@ -40,6 +40,7 @@ final class Sums {
     }
 
     static byte[] add(byte[] one, byte[] other) {
+        // An empty encoding does not even have the array's length, which is read below.
         if (one.length == 0) {
             return other;
         }

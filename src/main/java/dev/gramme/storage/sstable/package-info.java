@@ -4,7 +4,9 @@
  * <p><b>SSTables.</b> A {@link Flush} writes one new map of sorted entries, an {@linkplain Sstable SSTable}, which
  * never changes. It consists of compressed {@linkplain Block blocks} in several {@linkplain Section sections}, and of
  * Bloom filters that tell a read which SSTables to skip. The newest entry of a key wins. A {@link Merge} replaces
- * SSTables of similar size by one ({@link MergePolicy}). {@link LargeValues} lie outside the SSTables.
+ * SSTables of similar size by one ({@link MergePolicy}). {@link LargeValues} lie outside the SSTables. An MVStore is a
+ * file of named B-trees, or <em>maps</em>, from the H2 database; each SSTable is one of them. A <em>leaf</em> here is
+ * one of the partition's Merkle tree: the sum of the hashes of all states in one range of tokens.
  *
  * <p><b>Example.</b> SSTable 1 has {@code k=a}, and SSTable 2 has {@code k=b}. Later {@code k} is deleted and purged,
  * so SSTable 3 has a <em>removal marker</em> for it. A read stops at that marker, and finds no key. A merge of SSTables

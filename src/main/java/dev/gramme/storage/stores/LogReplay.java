@@ -100,8 +100,8 @@ public final class LogReplay implements LogRecovery.Replay {
     }
 
     /**
-     * Reads the key's state. It tries twice, because a read that finds damage fails once. If the
-     * second try fails too, it notes that in {@link #unreadable} and returns an empty state.
+     * Reads the key's state. It tries twice, because a read that finds damage fails once. If the second try fails too,
+     * it notes that in {@link #unreadable} and returns an empty state.
      */
     private VersionSet read(int partition, Key key) {
         try {
@@ -145,6 +145,8 @@ public final class LogReplay implements LogRecovery.Replay {
     private boolean isPurged(int partition, Key key, long time) {
         PurgeFence fence = states.purgedFence(partition);
         VersionSet held = read(partition, key);
+        // A strong key that was purged and written again has a later ballot, which would have superseded the delta. So
+        // one that still has a register was not purged, and has lost the write.
         return !fence.isNone()
                 && HybridLogicalClock.millis(time) <= fence.millis()
                 && held.register() == null

@@ -44,10 +44,12 @@ public final class MutationApplier {
      */
     public PersistCallback apply(LogEntry logEntry, PersistCallback done) {
         List<Mutation> mutations = logEntry.mutations();
+        // The comparison only saves the search for the usual entry, which has nothing but states.
         boolean hasHints = logEntry.states().size() < mutations.size()
                 && mutations.stream().anyMatch(ReappearingHints::isOfHint);
         PersistCallback callback = hasHints ? hints.reappearing().follow(mutations, done) : done;
         Iterator<MemtableEntry> encoded = logEntry.states().iterator();
+        // The states that follow a quarantine in this entry are tied to it, so that they are undone with it.
         PartitionMemtable.Drop quarantined = null;
         for (Mutation mutation : mutations) {
             switch (mutation) {
@@ -63,6 +65,8 @@ public final class MutationApplier {
                     callback = resolving(quarantine.partition(), quarantined, callback);
                 }
                 case Mutation.PromiseFence promise -> callback = promise(promise, callback);
+                // It changes nothing. Its writer only waits for the callback, which comes after those of all earlier
+                // entries.
                 case Mutation.Barrier barrier -> {}
                 case Mutation.Purge purge -> updater.purge(purge.partition(), purge.purgedFence(), purge.keys());
             }
@@ -115,7 +119,7 @@ public final class MutationApplier {
      */
     private PersistCallback promise(Mutation.PromiseFence promise, PersistCallback done) {
         // Backups older than the restore fence are refused, because they could bring deleted values back. An internal
-        // purge removes nothing that a client wrote, so it leaves that fence alone: fences only rise, and 0 changes
+        // purge removes nothing that a client wrote, so it leaves that fence alone: fences only rise, so NONE changes
         // nothing.
         PurgeFence restoreFence = promise.isInternal() ? PurgeFence.NONE : promise.fence();
         states.restoreFences().promise(promise.partition(), restoreFence);

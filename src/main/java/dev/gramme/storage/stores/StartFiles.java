@@ -73,6 +73,7 @@ public record StartFiles(IncompletePartitionsFile incomplete, LogEndMarker logEn
      */
     private static List<Integer> files(DataDirectory directory, int partitions) {
         return IntStream.rangeClosed(0, partitions)
+                // Not exists(), which is also false after an I/O error: a file that is left out would be discarded.
                 .filter(number -> !Files.notExists(
                         number == partitions ? directory.hintsFile() : directory.partitionFile(number)))
                 .boxed()
