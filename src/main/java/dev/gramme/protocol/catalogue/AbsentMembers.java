@@ -33,22 +33,28 @@ public record AbsentMembers(List<NodeId> ids, ClusterView view) {
 
     /** @param before the bucket as the absent members know it */
     public Optional<Rejection> rejectionOfStrong(BucketProperties before) {
-        return rejectionOfPlainWrites(before).or(this::rejectionOfVersions);
+        return rejectionOfPlainWrites(before).or(this::rejectionOfOlderReleases);
     }
 
     /** @param before the bucket as the absent members know it */
     public Optional<Rejection> rejectionOfStream(BucketProperties before) {
         return before.policy() == ConflictPolicy.STRONG
-                ? rejectionOfMajorities().or(this::rejectionOfVersions)
+                ? rejectionOfMajorities().or(this::rejectionOfOlderReleases)
                 : rejectionOfPlainWrites(before);
     }
 
-    /** Returns how long after the confirmation of a stream an absent member may still propose a write without event. */
+    /**
+     * Returns how long to wait before the stream is certain to show every write. An absent proposer of a strong bucket
+     * may go on for that long (its <em>lease</em>) with writes that the stream never shows.
+     */
     public int leaseMillis(BucketProperties before) {
         return before.policy() == ConflictPolicy.STRONG && !ids.isEmpty() ? ChangeStream.LEASE_MILLIS : 0;
     }
 
-    /** Returns the quorum of the listing that checks whether a bucket is empty. */
+    /**
+     * Returns the options of the listing that checks whether a bucket is empty. It needs all owners that are not
+     * absent, because a write at W = 1 may be at any single one.
+     */
     public RequestOptions allOtherOwners() {
         return RequestOptions.STRICT.withR(
                 ids.isEmpty()
@@ -56,12 +62,14 @@ public record AbsentMembers(List<NodeId> ids, ClusterView view) {
                         : Math.max(1, view.ring().ownersPerPartition() - ids.size()));
     }
 
-    /** Any nodes make a sloppy quorum, so it does not matter which partitions they own. */
+    /** Any W nodes make a sloppy quorum, so W absent members are too many, whichever partitions they own. */
     private Optional<Rejection> rejectionOfPlainWrites(BucketProperties before) {
         // The bucket's W may have been raised above the default, but the absent members may have missed that change
         // too, and would still acknowledge writes at the default. So the lower of the two counts.
         int w = Math.min(
                 BucketProperties.defaultQuorum(view.topology().fewestReplicas()), before.writeQuorum(view.ring()));
+        // The default is at most 2, so fewer than W means one member at most. That is still a majority where it is the
+        // only owner, as in a ring of one member that a second one is joining.
         return ids.size() < w
                 ? rejectionOfMajorities()
                 : Rejection.of(ids + " did not answer, and could acknowledge writes alone at W = " + w);
@@ -78,8 +86,11 @@ public record AbsentMembers(List<NodeId> ids, ClusterView view) {
                 : Optional.empty();
     }
 
-    /** Older versions could drop a write that an absent member takes at W = 1, and propose without a lease. */
-    private Optional<Rejection> rejectionOfVersions() {
+    /**
+     * Releases before 0.6, which brought {@link Formats#UNORDERED_WRITES}, could drop a plain write that an absent
+     * member takes at W = 1. As proposers, they would also go on without the limit of {@link #leaseMillis}.
+     */
+    private Optional<Rejection> rejectionOfOlderReleases() {
         return ids.isEmpty() || view.allSupport(Formats.UNORDERED_WRITES)
                 ? Optional.empty()
                 : Rejection.of(ids + " did not answer, and not all members are known to run version 0.6 or later");

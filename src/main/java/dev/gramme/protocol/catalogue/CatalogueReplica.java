@@ -110,6 +110,7 @@ public final class CatalogueReplica {
         return changed;
     }
 
+    /** A change gets a time after its bucket's. It could not override the highest time, or a property's later one. */
     private static boolean hasValidTimes(BucketProperties bucket) {
         return bucket.time() > 0
                 && bucket.time() < Long.MAX_VALUE
@@ -185,6 +186,7 @@ public final class CatalogueReplica {
         int pageBytes = 0;
         for (int i = 0; theirs != null && i < SEGMENTS && pageBytes < PAGE_BYTES; i++) {
             int segment = Math.floorMod(first + i, SEGMENTS);
+            // A member with a small catalogue sends no hashes, so every segment may differ.
             if (theirs.segments().size() != SEGMENTS || theirs.segments().get(segment) != hashes[segment]) {
                 page.addAll(segments.get(segment));
                 pageBytes += segments.get(segment).stream()
@@ -202,6 +204,8 @@ public final class CatalogueReplica {
     /** Returns why the catalogue can't grow by this change of a bucket, as text for the client; empty if it can. */
     public Optional<Rejection> rejectionOfSize(BucketProperties next, Size most) {
         Size after = size.plus(-1, catalogue.get(next.bucket())).plus(1, next);
+        // Concurrent changes at several nodes may have exceeded a limit already. Only further growth is refused, so
+        // that clients can still change and delete what is there.
         if (after.buckets() > Math.max(size.buckets(), most.buckets())) {
             return Rejection.of(most.buckets() + " buckets have properties of their own already, which is the limit"
                     + (most.equals(Size.MAX) ? "" : " while a member runs an older version")
@@ -227,6 +231,7 @@ public final class CatalogueReplica {
             return Rejection.of("a bucket's name has 1 to 64 letters, digits, dots, dashes or underscores, not '"
                     + properties.bucket() + "'");
         }
+        // A bucket that uses majorities ignores R and W, so N does not limit them. 0 stands for the default.
         ToIntFunction<BucketProperty<?>> most =
                 quorum -> named.contains(quorum) && !properties.usesMajorities() ? replicas : Ring.MAX_REPLICAS;
         if (properties.r() < 0 || properties.r() > most.applyAsInt(BucketProperty.R)) {

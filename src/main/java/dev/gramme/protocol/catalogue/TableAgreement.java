@@ -129,6 +129,8 @@ public final class TableAgreement {
                     if (rejection.isEmpty()) {
                         attempt();
                     } else {
+                        // A member is too old, so no change of a table was ever agreed on. A change that does nothing
+                        // to a missing table, such as a refresh, needs no agreement and succeeds.
                         done.accept(
                                 change.applyTo(null) == null
                                         ? new Agreed(null, null)
@@ -139,13 +141,16 @@ public final class TableAgreement {
 
     private void attempt() {
         if (++attempts > MAX_ATTEMPTS) {
-            done.accept(new Failed(Failure.OVERLOADED, "too many concurrent changes to this table: try again", false));
+            done.accept(new Failed(
+                    Failure.OVERLOADED,
+                    "too many concurrent changes to this table: try again",
+                    /* mayHaveActed= */ false));
             return;
         }
         client.get(new GetCommand(key, RequestOptions.DEFAULT), (outcome, now) -> {
             switch (outcome) {
                 case GetOutcome.Read read -> found(read.visible().latestValue());
-                case GetOutcome.Failed failed -> fail(failed.failure(), failed.detail(), false);
+                case GetOutcome.Failed failed -> fail(failed.failure(), failed.detail(), /* mayHaveActed= */ false);
             }
         });
     }
@@ -158,7 +163,10 @@ public final class TableAgreement {
         }
         BucketProperties agreed = bucketIn(last);
         if (agreed == null) {
-            fail(Failure.UNAVAILABLE, "this version can't read its last change: upgrade this node", false);
+            fail(
+                    Failure.UNAVAILABLE,
+                    "this version can't read its last change: upgrade this node",
+                    /* mayHaveActed= */ false);
             return;
         }
         spread(agreed, () -> decide(agreed, Preconditions.replacing(last.dot())));
@@ -201,6 +209,7 @@ public final class TableAgreement {
     }
 
     private void write(@Nullable BucketProperties before, BucketProperties after, Preconditions unchanged) {
+        // Each attempt writes another value, so it needs an idempotency key of its own.
         Content content = Content.value(StoredBuckets.encode(List.of(after)), "application/octet-stream")
                 .withIdempotencyKey(Bytes.utf8(id + '/' + attempts));
         PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT);
@@ -208,8 +217,9 @@ public final class TableAgreement {
             switch (outcome) {
                 case PutOutcome.Written written -> spread(after, () -> done.accept(new Agreed(before, after)));
                 case PutOutcome.Failed failed when failed.failure() == Failure.CONDITION_FAILED -> attempt();
-                case PutOutcome.Failed failed -> fail(failed.failure(), failed.detail(), false);
-                case PutOutcome.Indeterminate unknown -> fail(Failure.UNAVAILABLE, unknown.detail(), true);
+                case PutOutcome.Failed failed -> fail(failed.failure(), failed.detail(), /* mayHaveActed= */ false);
+                case PutOutcome.Indeterminate unknown ->
+                    fail(Failure.UNAVAILABLE, unknown.detail(), /* mayHaveActed= */ true);
             }
         });
     }

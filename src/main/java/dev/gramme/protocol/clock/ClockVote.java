@@ -106,6 +106,7 @@ final class ClockVote {
         if (readings.size() < 2 || (!acceptsMinority && readings.size() < majority)) {
             return before;
         }
+        // If none of the clocks was ever set, there is nothing better than this node's own.
         return clocks.length == 0
                 ? between(own.clock(), own.clock(), Basis.COMPARED)
                 : between(clocks[0], clocks[clocks.length - 1], Basis.COMPARED);
@@ -136,8 +137,11 @@ final class ClockVote {
                 .findFirst()
                 .orElse(earliest);
         long proven = hasMajority() ? Math.clamp(kept, lowestMedian(), highestMedian()) : kept;
+        // The machine's clock is preferred whenever it is close enough. One that is overruled must come closer than one
+        // in use has to stay, or a clock at the limit would be taken and dropped in turns.
         long tolerance = own.clock() == own.time() ? ClusterTime.PRECISION_MILLIS : ClusterTime.RETURN_MILLIS;
         long offset = vouchesForOwnClock() || Math.abs(own.clock() - proven) <= tolerance ? own.clock() : proven;
+        // Times within the tolerance agree, so only a larger gap to the latest candidate is a doubt.
         long doubtMillis = latest - offset > ClusterTime.TOLERANCE_MILLIS ? latest - offset : 0;
         return new ClusterTime(basis, offset, doubtMillis, own.clock());
     }

@@ -42,7 +42,7 @@ public final class ClockWatch {
     /** Whether the last poll found this machine's clock to agree with a majority. */
     private boolean isSettled;
 
-    /** Whether the last poll needed no further answers. */
+    /** Whether the last poll was so precise that further answers would hardly have changed its result. */
     private boolean isPrecise;
 
     /** Whether the answer to the current check calls for a poll. */
@@ -87,10 +87,13 @@ public final class ClockWatch {
 
     private void note(NodeId from, Message.ClockReply reply, Now machine) {
         long tripNanos = machine.nanos() - reply.sentNanos();
+        // The reply is meant for an earlier process, whose monotonic clock had another origin, or is too late to be
+        // precise.
         if (tripNanos < 0 || tripNanos > INTERVAL_NANOS) {
             return;
         }
         boolean isPrompt = known.noteTrip(from, tripNanos / 1_000_000);
+        // Only an answer to the current check counts. A clock may have been set since an earlier one.
         if (askedNanos.containsKey(from) && tripNanos <= machine.nanos() - checkBeganNanos) {
             Reading reading = Reading.of(reply, isPrompt, time.at(machine));
             readings.putIfAbsent(from, reading);
@@ -133,6 +136,7 @@ public final class ClockWatch {
     }
 
     private void compare(List<NodeId> members, Predicate<NodeId> isUp, Now machine, BiConsumer<NodeId, Message> send) {
+        // Nobody can be asked. If a member appears later, begin with a poll, as after a start.
         if (members.stream().allMatch(self::equals)) {
             time = ClusterTime.SOLE;
             hasStarted = false;

@@ -24,6 +24,8 @@ record Reading(
 
     /** @param now this node's time when the reply arrived */
     static Reading of(Message.ClockReply reply, boolean isPrompt, Now now) {
+        // The clock was read between the request and the reply. The extra millisecond covers the rounding of both
+        // clocks.
         long lowest = ClusterTime.offsetOf(reply.clockMillis(), now.nanos()) - 1;
         long highest = ClusterTime.offsetOf(reply.clockMillis(), reply.sentNanos()) + 1;
         long correction = reply.timeMillis() - reply.clockMillis();

@@ -38,7 +38,10 @@ public final class OlderCatalogue {
         return member.wireFormat() < Formats.CATALOGUES;
     }
 
-    /** Returns a message with these buckets that an older member understands. */
+    /**
+     * Returns a message with these buckets that an older member understands: all properties of each get the time of its
+     * last change.
+     */
     public static Message.CataloguePage pageOf(List<BucketProperties> buckets) {
         return new Message.CataloguePage(
                 buckets.stream().map(bucket -> bucket.at(bucket.time())).toList());
@@ -86,6 +89,10 @@ public final class OlderCatalogue {
         return converted;
     }
 
+    /**
+     * Selects and orders the buckets as an older version does, or the hashes would never match: the first that are in
+     * use, and as many of the latest retired ones (those of deleted tables).
+     */
     private static List<BucketProperties> keptBuckets(Catalogue catalogue) {
         int most = MAX_SIZE.buckets();
         Stream<BucketProperties> retired = catalogue.list(Catalogue.Kind.ANY).stream()

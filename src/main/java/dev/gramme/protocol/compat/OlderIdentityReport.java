@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 public final class OlderIdentityReport {
     private OlderIdentityReport() {}
 
-    /** @param theirs null if the sender has left its ring out */
+    /**
+     * @param theirs null if the sender has left its ring out. The report must have a hash, so that of {@code ours}
+     *     stands in
+     */
     public static IdentityReport of(MemberDescriptor sender, @Nullable RingSnapshot theirs, Ring ours) {
         return new IdentityReport(
                 0,

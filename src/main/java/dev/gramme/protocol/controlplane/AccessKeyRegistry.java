@@ -108,7 +108,8 @@ final class AccessKeyRegistry {
             case AccessKeyChange.Restore restore -> restore(restore.backup(), members, effects);
             case AccessKeyChange.Install install -> {
                 // An operator has put a key on this node's disk. If the operator also declares most members lost, all
-                // other admin keys are removed.
+                // other admin keys are removed: this node may have missed the revocation of one, and no majority is
+                // left to tell it.
                 AccessKeyTable kept = install.areMembersLost()
                         ? table.without(key -> key.grant().rights().contains(Permission.ADMIN)
                                 && !key.id().equals(install.key().id()))
@@ -139,6 +140,8 @@ final class AccessKeyRegistry {
         if (rejection.isPresent()) {
             return ClusterCommandOutcome.refused(rejection.get().reason());
         }
+        // An open cluster has never had a key, and admits every client. Any of them could otherwise create the first
+        // key, and lock the operator out.
         if (table.isOpen()) {
             return ClusterCommandOutcome.refused(
                     "this cluster has no keys yet, and the first one can't be created over the network. On a node's host, run: gramme key init --data DIR");
@@ -149,7 +152,8 @@ final class AccessKeyRegistry {
                     + " already: choose another name, remove that key first, or give it a new secret with"
                     + " gramme key rotate " + name);
         }
-        // Makes room: drops an expired key of the same name, and all keys that expired long ago.
+        // Makes room: drops an expired key of the same name, and all keys that expired long ago. The latter goes by the
+        // confirmed time, so that a clock that is far ahead drops no valid key.
         AccessKeyTable kept = table.without(
                 key -> key.name().equals(name) || !key.isValid(now.confirmedMillis() - LISTED_AFTER_END_MILLIS));
         if (kept.keys().size() >= AccessKeyTable.MAX_KEYS) {

@@ -171,6 +171,8 @@ final class BucketRegistry {
         if (rejection.isEmpty() && MessageCodec.formatFor(next) > MessageCodec.formatFor(present)) {
             rejection = rejectionOfUnknown(members, possiblyOlder, next);
         }
+        // An older member could not decode an ended stream. The change is not refused for that: the stream then just
+        // ends without staying readable.
         if (members.values().stream().allMatch(member -> member.wireFormat() >= Formats.ENDED_STREAMS)) {
             next = keepingEndedStream(present, next);
         }

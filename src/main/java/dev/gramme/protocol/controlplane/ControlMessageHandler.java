@@ -43,7 +43,7 @@ final class ControlMessageHandler implements MembershipEffects {
      * Replies to a sync that begins without knowledge of what the receiver has: the receiver's answer, and then what
      * the first message left out.
      */
-    private static final int EXCHANGE_REPLIES = 2;
+    private static final int SYNC_REPLIES = 2;
 
     /**
      * After a member refused this process as a duplicate of a running node, it does not claim its id back for this
@@ -112,6 +112,8 @@ final class ControlMessageHandler implements MembershipEffects {
         SortedMap<NodeId, String> bridges = new TreeMap<>(persistedBridges);
         bridges.putAll(settings.bridges());
         bridges.remove(settings.self());
+        // Where the configuration and the disk give a member different addresses, either may be out of date, so
+        // discovery tries both.
         SortedMap<NodeId, String> former = new TreeMap<>(persistedBridges);
         former.entrySet().removeIf(known -> known.getValue().equals(bridges.get(known.getKey())));
         former.remove(settings.self());
@@ -239,11 +241,13 @@ final class ControlMessageHandler implements MembershipEffects {
     /** Returns whether the sync may be merged, and otherwise goes on with the handshake. */
     private boolean admits(MemberDescriptor sender, Message.Sync sync) {
         MemberAdmission.Step step = admission.judge(sender, sync, now.nanos());
+        // The sender is not admitted, but a node sends its report only to one that it has heard of. So answers do
+        // arrive here, and this process must not stop as one that nobody answers.
         if (step != MemberAdmission.Step.MERGE && sync.identityReport() != null) {
             discovery.memberHeard(sender.id());
         }
         if (step == MemberAdmission.Step.ANSWER || step == MemberAdmission.Step.ANSWER_LAST) {
-            int replies = step == MemberAdmission.Step.ANSWER ? EXCHANGE_REPLIES : 0;
+            int replies = step == MemberAdmission.Step.ANSWER ? SYNC_REPLIES : 0;
             Message.Sync answer = tables.introduction(sender.id(), /* withAllMembers= */ false, replies)
                     .withIdentityReport(admission.identityReportFor(sender));
             // The sender is not admitted, so the transport may not know it, or may know another address or format under
@@ -343,6 +347,8 @@ final class ControlMessageHandler implements MembershipEffects {
                 || ring.topology().members().contains(from)) {
             startupRefusal.handle(refusal, now.nanos());
         }
+        // Another process is the member with this id. If this one went on raising its incarnation to claim the id, the
+        // two would keep displacing each other, so it yields for a while.
         if (refusal.reason().equals(Swim.ALREADY_RUNNING)) {
             isDuplicateSeen = true;
             duplicateSeenNanos = now.nanos();
@@ -386,12 +392,12 @@ final class ControlMessageHandler implements MembershipEffects {
 
     @Override
     public void sync(NodeId to, boolean withAllMembers) {
-        send(to, tables.introduction(to, withAllMembers, EXCHANGE_REPLIES));
+        send(to, tables.introduction(to, withAllMembers, SYNC_REPLIES));
     }
 
     @Override
     public void contact(String address, boolean withAllMembers) {
-        Message.Sync introduction = tables.introduction(null, withAllMembers, EXCHANGE_REPLIES);
+        Message.Sync introduction = tables.introduction(null, withAllMembers, SYNC_REPLIES);
         effects.add(new ControlEffect.Contact(
                 address, introduction.withIdentityReport(admission.identityReportFor(address))));
     }

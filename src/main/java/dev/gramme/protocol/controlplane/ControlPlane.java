@@ -101,6 +101,8 @@ public final class ControlPlane {
             StoredAccessKeys accessKeys,
             SavedDiskEpochs epochs,
             @Nullable PersistedTopology stored) {
+        // This disk may be a copy, whose stored addresses lead to the original cluster. A list of members that has this
+        // node at its present address is current, so it overrules them.
         PersistedTopology persisted = stored != null && settings.isListedHere()
                 ? stored.withBridges(StoredAddresses.consistentWith(settings.bridges(), stored.bridges()))
                 : stored;
@@ -172,6 +174,7 @@ public final class ControlPlane {
             case ControlEvent.EpochsSaved saved -> rollbackCheck.writeEnded(saved, effects);
             case ControlEvent.Received(NodeId from, Message.DiskEpochs epochs) -> {
                 if (rollbackCheck.received(from, epochs, messages.swim(), effects)) {
+                    // The disk was rolled back, and may have lost the revocation of an access key.
                     messages.keyAgreement().forget();
                 }
             }
@@ -190,6 +193,8 @@ public final class ControlPlane {
                 effects.addAll(sizeFollowing.observed(pod.observation(), messages, now));
             case ControlEvent.Received(NodeId from, Message.PodPoll poll) ->
                 effects.addAll(sizeFollowing.received(from, poll, messages, now));
+            // A member's data plane has noticed by a request of ours that we have missed a table's deletion, and sends
+            // it outside any sync. Such a page skips the checks of a sync, so only a member's is merged.
             case ControlEvent.Received(NodeId from, Message.CataloguePage missed)
             when view().serves(from) -> buckets.merge(missed, now, effects);
             case ControlEvent.Received received -> messages.receive(received.from(), received.message());
@@ -325,6 +330,7 @@ public final class ControlPlane {
         return messages.members(ring.topology()).livenessOfAll();
     }
 
+    /** Whether the command must wait until the nodes have reported their partitions' sizes and their free space. */
     private static boolean needsSurvey(ClusterCommand command) {
         return command instanceof ClusterCommand.Survey || command instanceof ClusterCommand.Follow;
     }
@@ -341,6 +347,7 @@ public final class ControlPlane {
                     new TreeMap<>(messages.swim().descriptors());
             ClusterCommandOutcome answer =
                     ring.administer(command, descriptors, liveness(messages), supervisor.storage(now.nanos()));
+            // An automatic change was not refused, so it is proposed now. No operator watches it: the supervisor must.
             if (command instanceof ClusterCommand.Follow && answer.plan() != null) {
                 supervisor.proposed(effects);
             }

@@ -26,7 +26,9 @@ import org.jspecify.annotations.Nullable;
  * @param initial the first ring of a new cluster, if this node was given the list of its members; null if it joins a
  *     cluster
  * @param bridges addresses (host:port) of the other configured members; unmodifiable
- * @param isListedHere whether the configured members include this node at the address {@code bridge}
+ * @param isListedHere whether {@code --members}, of which {@code bridges} has only the others, names this node at its
+ *     present address. That shows that the list is current, so stored addresses that contradict it are not dialled: on
+ *     a copied disk, they would lead to the original cluster
  */
 public record ControlSettings(
         NodeId self,
@@ -45,7 +47,7 @@ public record ControlSettings(
         SortedMap<NodeId, String> bridges,
         boolean isListedHere) {
 
-    /** For a node that dials both the configured and the stored addresses. */
+    /** For a node whose configured members do not overrule its stored addresses: see {@code isListedHere}. */
     public ControlSettings(
             NodeId self,
             long bootId,

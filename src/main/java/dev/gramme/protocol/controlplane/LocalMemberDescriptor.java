@@ -102,6 +102,10 @@ final class LocalMemberDescriptor {
                 || !Objects.equals(now.proposal(), published.proposal());
     }
 
+    /**
+     * Whether the stored bytes have changed enough to be published. A change from or to 0 always has, because others
+     * act on it: a node that still stores anything may not join.
+     */
     private boolean isSignificant(long published) {
         long difference = Math.abs(storedBytes - published);
         return difference > Math.max(MIN_CHANGE_BYTES, published / 16) || (published == 0) != (storedBytes == 0);

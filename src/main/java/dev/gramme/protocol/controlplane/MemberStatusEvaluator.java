@@ -164,6 +164,10 @@ public final class MemberStatusEvaluator {
                 : descriptor.weight();
     }
 
+    /**
+     * The node's zone and weight in the latest ring that has it. An evicted member is in no ring's list of members, but
+     * the eviction remembers both.
+     */
     private RingMember ringMember(NodeId id) {
         RingMember latest = topology.latest().members().get(id);
         RingMember settled = topology.settled().members().get(id);

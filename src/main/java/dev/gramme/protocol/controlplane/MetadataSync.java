@@ -45,12 +45,15 @@ final class MetadataSync {
      * Time between two syncs with one member because of a difference, as the reply to the last one may still be on its
      * way. Also the time after a change here, because members publish a table only when it is on their disk.
      */
-    private static final long EXCHANGE_INTERVAL_NANOS = 200_000_000L;
+    private static final long SYNC_INTERVAL_NANOS = 200_000_000L;
 
     /** Ends the wait for a catalogue that changes so often that no digest ever matches. */
     private static final long MAX_FETCH_NANOS = 3_000_000_000L;
 
-    /** Marks the digest of a member that has the same tables, but may have forgotten access keys with its disk. */
+    /**
+     * Marks the digest of a member that may have forgotten access keys with its disk. The others start no sync because
+     * of the mark, but do not count that member as a witness that no key has been revoked ({@link KeyAgreement}).
+     */
     private static final long MAY_LACK_KEYS = 0x5DEECE66D1CE4E5BL;
 
     /** A member's ring that can't be merged with ours. There is no use in trying again while the member keeps it. */
@@ -64,7 +67,7 @@ final class MetadataSync {
     private final Swim swim;
     private final MemberWarnings memberWarnings;
     private final MembershipEffects out;
-    private final SortedMap<NodeId, Long> lastExchangeNanos = new TreeMap<>();
+    private final SortedMap<NodeId, Long> lastSyncNanos = new TreeMap<>();
     private final SortedMap<NodeId, Conflict> conflicts = new TreeMap<>();
     /** The digest of the ring table at the last {@link #push}; likewise {@link #pushedBucketsHash}. */
     private long pushedRingHash;
@@ -112,12 +115,15 @@ final class MetadataSync {
         this.out = out;
         this.pushedRingHash = ring.tableHash();
         this.pushedBucketsHash = bucketsHash();
-        this.lastPushNanos = nowNanos - EXCHANGE_INTERVAL_NANOS;
+        this.lastPushNanos = nowNanos - SYNC_INTERVAL_NANOS;
     }
 
     /** Makes gossip carry the digests of the present tables. */
     void updateDigests() {
+        // Members take an equal digest as this node's confirmation of a change, so only keys on the disk count.
         long keysHash = accessKeys.savedHash();
+        // The hash is 0 if this node has never had a key. Its digest must then be that of the catalogue alone, which
+        // versions without access keys compute too. They don't know the mark, and would sync again and again.
         boolean lacksKeys = keysHash != 0 && keyAgreement.mayLack();
         long ownHash = hasOlderMembers() ? buckets.older().hash() : buckets.hash();
         swim.setTableHashes(ring.tableHash(), ownHash ^ keysHash ^ (lacksKeys ? MAY_LACK_KEYS : 0));
@@ -137,7 +143,7 @@ final class MetadataSync {
     }
 
     void forgetRemovedMembers() {
-        lastExchangeNanos.keySet().retainAll(swim.descriptors().keySet());
+        lastSyncNanos.keySet().retainAll(swim.descriptors().keySet());
         conflicts.keySet().retainAll(swim.descriptors().keySet());
         accessKeysFrom.retainAll(swim.descriptors().keySet());
     }
@@ -166,37 +172,39 @@ final class MetadataSync {
                 accessKeysFrom.clear();
             }
         } else if (gossip.ringHash() == ring.tableHash()) {
+            // The sender has the same ring table. If that is empty, both are new, and the first ring may be made now.
             ring.memberAnswered();
         }
-        Message.CataloguePage table = sync.buckets();
+        Message.CataloguePage page = sync.buckets();
         AccessKeyTable theirKeys = sync.accessKeys();
         int answers = sync.answersToFollow();
-        if (table != null && !isOfAnotherRing(from, gossip)) {
-            boolean hasNews = buckets.merge(table, now, effects);
-            if (!table.segments().isEmpty()) {
+        if (page != null && !isOfAnotherRing(from, gossip)) {
+            boolean hasNews = buckets.merge(page, now, effects);
+            if (!page.segments().isEmpty()) {
                 // A large catalogue arrives in pages, along with segments: digests of parts of the sender's catalogue.
                 // While these differ from ours, one more round trip follows if this page brought news, or if the sync
                 // is still going on and has brought only digests so far.
-                boolean isFetchingBuckets =
-                        (hasNews || (answers > 0 && table.buckets().isEmpty()))
-                                && buckets.table().differsFrom(table.segments());
-                answers = isFetchingBuckets ? Math.max(answers, 2) : answers;
+                boolean needsMorePages =
+                        (hasNews || (answers > 0 && page.buckets().isEmpty()))
+                                && buckets.table().differsFrom(page.segments());
+                answers = needsMorePages ? Math.max(answers, 2) : answers;
             }
         }
         if (theirKeys != null && !isOfAnotherRing(from, gossip) && !isBehind(from)) {
             accessKeys.merge(theirKeys, effects);
         }
-        if (table != null && !isOfAnotherRing(from, gossip)) {
+        // The keys travel with every page of the catalogue, so a page without keys says that the sender has none.
+        if (page != null && !isOfAnotherRing(from, gossip)) {
             accessKeysFrom.add(from);
         }
-        noteSameKeys(from, gossip);
+        noteIfSameBucketsAndKeys(from, gossip);
         return answers;
     }
 
     /**
-     * Whether the member uses an older ring. It may have lost its disk and started a cluster of its own, in which a key
-     * that we have removed was valid. Merging its keys could bring that one back, so they count only once the member
-     * has our ring.
+     * Whether the member uses an earlier ring. It may have lost its disk and started a cluster of its own, in which a
+     * key that we have removed was valid. Merging its keys could bring that one back, so they count only once the
+     * member has our ring.
      */
     private boolean isBehind(NodeId member) {
         MemberDescriptor descriptor = swim.descriptor(member);
@@ -205,7 +213,7 @@ final class MetadataSync {
     }
 
     /** @return whether the member's buckets and keys equal ours */
-    private boolean noteSameKeys(NodeId from, Gossip gossip) {
+    private boolean noteIfSameBucketsAndKeys(NodeId from, Gossip gossip) {
         if (!hasSameBuckets(gossip) || isOfAnotherRing(from, gossip)) {
             return false;
         }
@@ -242,14 +250,15 @@ final class MetadataSync {
 
     /** A member has answered a ping. If it has the same keys, that counts towards {@link KeyAgreement}'s majority. */
     void answered(NodeId from, long sequence, Gossip gossip) {
-        if (noteSameKeys(from, gossip)) {
+        if (noteIfSameBucketsAndKeys(from, gossip)) {
             keyAgreement.answered(from, sequence);
         }
     }
 
     /**
-     * Whether this node has the access keys that a majority of the members know, itself included. A single member may
-     * have lost its disk too.
+     * Whether this node has the access keys that a majority of the members know, itself included. A node without stored
+     * keys waits for that before it serves clients. One answer would not do, because that member may have lost its disk
+     * too.
      */
     boolean areAccessKeysKnown() {
         Topology topology = ring.topology();
@@ -284,22 +293,31 @@ final class MetadataSync {
 
     /** Begins a sync if the member's ring or buckets differ from ours. */
     void compare(NodeId from, Gossip gossip, long nowNanos) {
-        boolean ringsDiffer = gossip.ringHash() != ring.tableHash()
+        // A different ring calls for no sync if this node is just writing that very table to its disk, is about to give
+        // up its ring, or has already found that the member's ring can't be merged.
+        boolean needsRingSync = gossip.ringHash() != ring.tableHash()
                 && !ring.isBeingPersisted(gossip.ringHash())
                 && !clusterJoin.isInProgress();
         Conflict conflict = conflicts.get(from);
-        if (ringsDiffer && conflict != null && isOfAnotherRing(from, gossip)) {
+        if (needsRingSync && conflict != null && isOfAnotherRing(from, gossip)) {
             memberWarnings.warnAboutMember(from, conflict.text(), nowNanos);
-            ringsDiffer = false;
+            needsRingSync = false;
         }
-        noteSameKeys(from, gossip);
-        Long before = lastExchangeNanos.get(from);
-        boolean isDue = (before == null || nowNanos - before >= EXCHANGE_INTERVAL_NANOS)
-                && nowNanos - lastPushNanos >= EXCHANGE_INTERVAL_NANOS;
+        noteIfSameBucketsAndKeys(from, gossip);
+        Long before = lastSyncNanos.get(from);
+        boolean isDue = (before == null || nowNanos - before >= SYNC_INTERVAL_NANOS)
+                && nowNanos - lastPushNanos >= SYNC_INTERVAL_NANOS;
         boolean bucketsDiffer = !hasSameBuckets(gossip) && !isOfAnotherRing(from, gossip);
-        if (isDue && (ringsDiffer || bucketsDiffer)) {
-            lastExchangeNanos.put(from, nowNanos);
-            out.send(from, message(from, false, 1, ringsDiffer(gossip), differences(from, gossip, null, nowNanos)));
+        if (isDue && (needsRingSync || bucketsDiffer)) {
+            lastSyncNanos.put(from, nowNanos);
+            out.send(
+                    from,
+                    message(
+                            from,
+                            /* withAllMembers= */ false,
+                            /* answers= */ 1,
+                            ringsDiffer(gossip),
+                            differences(from, gossip, null, nowNanos)));
         }
     }
 
@@ -310,7 +328,7 @@ final class MetadataSync {
      * @param answers how often the two sides shall still reply
      */
     Message.Sync introduction(@Nullable NodeId to, boolean withAllMembers, int answers) {
-        return message(to, withAllMembers, answers, false, null);
+        return message(to, withAllMembers, answers, /* lacksRing= */ false, /* page= */ null);
     }
 
     /** A message with this node's descriptor and what the sender of {@code theirs} lacks. */
@@ -350,17 +368,18 @@ final class MetadataSync {
      * @param withAllMembers whether to send all descriptors, or only this node's own
      * @param answers how many messages are to follow, from each side in turn
      * @param lacksRing whether the receiver needs our ring table
-     * @param table null if the receiver has the same buckets and keys. Otherwise the access keys are sent with it
+     * @param page null if the receiver has the same buckets and keys. Otherwise the access keys are sent with it,
+     *     unless there never was one ({@link AccessKeyTable#isOpen})
      */
     private Message.Sync message(
             @Nullable NodeId to,
             boolean withAllMembers,
             int answers,
             boolean lacksRing,
-            Message.@Nullable CataloguePage table) {
+            Message.@Nullable CataloguePage page) {
         updateDigests();
         boolean sendsRing = lacksRing && !clusterJoin.isInProgress();
-        boolean sendsBuckets = table != null && !clusterJoin.isInProgress();
+        boolean sendsBuckets = page != null && !clusterJoin.isInProgress();
         return new Message.Sync(
                 settings.cluster(),
                 settings.partitions(),
@@ -369,13 +388,13 @@ final class MetadataSync {
                 answers,
                 withAllMembers ? swim.fullGossip() : swim.introduction(to),
                 sendsRing ? ring.table() : null,
-                sendsBuckets ? table : null,
+                sendsBuckets ? page : null,
                 sendsBuckets && !accessKeys.table().isOpen() ? accessKeys.table() : null);
     }
 
     /**
-     * The lineage to send. It is 0 (unknown) to nodes that are not known yet, and while this node is about to give up
-     * its ring.
+     * The lineage to send, by which a receiver refuses another cluster's ring. It is 0 (unknown) to nodes that are not
+     * known yet, and while this node is about to give up its ring.
      */
     private long lineageFor(@Nullable NodeId to) {
         boolean isKnown = to != null && swim.descriptors().containsKey(to);
@@ -398,15 +417,15 @@ final class MetadataSync {
         }
         // compare() begins no sync for one interval after lastPushNanos. Changes of buckets move it at most every
         // second interval, so that a stream of them can't put off the sync with a member that has missed one.
-        if (ringChanged || nowNanos - lastPushNanos >= 2 * EXCHANGE_INTERVAL_NANOS) {
+        if (ringChanged || nowNanos - lastPushNanos >= 2 * SYNC_INTERVAL_NANOS) {
             lastPushNanos = nowNanos;
         }
         Message.CataloguePage changes = buckets.takeChanges();
         boolean isKnownToAll = !bucketsChanged && ring.tableHash() == receivedRingHash;
         if (!isKnownToAll || swim.someAlive(PUSH_FANOUT + 1).size() > PUSH_FANOUT) {
             for (NodeId peer : swim.someAlive(PUSH_FANOUT)) {
-                Message.CataloguePage understood = isOlder(peer) ? OlderCatalogue.pageOf(changes.buckets()) : changes;
-                out.send(peer, message(peer, false, 0, ringChanged, bucketsChanged ? understood : null));
+                Message.CataloguePage page = isOlder(peer) ? OlderCatalogue.pageOf(changes.buckets()) : changes;
+                out.send(peer, message(peer, false, /* answers= */ 0, ringChanged, bucketsChanged ? page : null));
             }
         }
         pushedRingHash = ringChanged ? ring.tableHash() : pushedRingHash;

@@ -252,6 +252,8 @@ public final class RingAgreement {
             case Decision.AdoptWithoutMemory adopt -> adoptWithoutMemory(theirs, proposal, adopt.isForgotten());
             case Decision.AdoptLater adopt -> {
                 settle(theirs);
+                // This node was removed by force, and may hold the only copy of some writes. Incomplete partitions are
+                // handed to their owners before they are dropped.
                 if (adopt.isLeftOut()) {
                     markAllIncomplete();
                 }
@@ -304,6 +306,7 @@ public final class RingAgreement {
 
     private void ringSettled(Topology before) {
         Ring ring = transition.settled();
+        // A new ring ends all staged changes. But if no operator has committed it, theirs are still wanted.
         List<StagedChange> kept = isAutomatic(before, ring) ? staged.carriedOverTo(ring) : List.of();
         count(MetricEvent.RING_SETTLED);
         identity = identity.withRing(ring);
@@ -328,6 +331,7 @@ public final class RingAgreement {
 
     /** Notes that this node has made a proposal without an operator. It can't be locked before {@link #allowLock}. */
     public void markAutomatic(long base, Proposal.Id proposal) {
+        // The proposal may be one that an earlier boot has saved, for a ring that has been replaced since.
         if (base == transition.settled().version()) {
             automatic = proposal;
             transition.holdBack(proposal);
@@ -389,6 +393,7 @@ public final class RingAgreement {
     public void membersChanged(SortedMap<NodeId, MemberDescriptor> known) {
         descriptors = Collections.unmodifiableSortedMap(new TreeMap<>(known));
         adoption.membersChanged(descriptors);
+        // A node runs a version without cluster ids. Record that, or its directory would later be refused as foreign.
         if (known.values().stream().anyMatch(descriptor -> descriptor.wireFormat() < Formats.CLUSTER_IDS)) {
             identity = identity.predatingIds();
         }

@@ -66,7 +66,11 @@ final class RingConfirmation {
         return siteHeard && !isOutdated(topology, descriptors);
     }
 
-    /** Whether another member has completed the change to a later ring than the one by which this node reads. */
+    /**
+     * Whether another member has completed the change to a later ring than the one by which this node reads. The
+     * settled ring would be the wrong measure: at the end of each change, some members settle the next ring before this
+     * node, which already reads from its owners.
+     */
     private boolean isOutdated(Topology topology, Collection<MemberDescriptor> descriptors) {
         long readVersion = topology.readRing().version();
         return descriptors.stream()
@@ -76,6 +80,8 @@ final class RingConfirmation {
     }
 
     private boolean isConfirmed(Collection<NodeId> members) {
+        // This runs after each event, so the members are searched only once enough nodes have confirmed the ring. That
+        // number alone does not decide, because it includes nodes outside the ring.
         if (members.size() > 1 && !majorityHeard && 2 * (sameRing.size() + 1) > members.size()) {
             majorityHeard = 2 * silent(members).size() < members.size();
         }

@@ -155,6 +155,8 @@ final class ViewPublisher {
         SortedSet<NodeId> outsiders = members.nonMembers();
         SortedMap<NodeId, Integer> olderFormats = olderFormats(descriptors);
         SortedMap<NodeId, Long> bootIds = bootIds(messages);
+        // A cluster gets its id only after all members have been upgraded to a version that makes disk epochs. Before
+        // that, a saved epoch alone is not taken as proof of a member's version.
         if (messages.admission().hasClusterId()) {
             addRemembered(topology, olderFormats, bootIds);
         }

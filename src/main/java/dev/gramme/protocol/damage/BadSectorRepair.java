@@ -115,11 +115,14 @@ public final class BadSectorRepair {
         public void replied(Message.KeyReply reply, EventContext event) {
             ReplicaStatus status =
                     reply instanceof Message.ReplicaPutReply answer ? answer.status() : ReplicaStatus.NOT_OWNER;
+            // A witness that is still reading is asked again at the next poll. A refusal makes the next round wait.
             if (status == ReplicaStatus.OK) {
                 missing--;
             } else if (status != ReplicaStatus.STILL_SCANNING) {
                 endRound(event);
             }
+            // All have vouched. If the ring has changed since the questions, they may no longer be the owners, so the
+            // file stays until another round.
             if (missing == 0
                     && !isSettingAside
                     && epoch == event.cluster().view().topology().epoch()) {

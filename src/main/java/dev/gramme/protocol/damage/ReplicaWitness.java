@@ -63,6 +63,8 @@ public final class ReplicaWitness {
     }
 
     public void handle(NodeId from, WitnessRequest request, EventContext event) {
+        // Until the other members have confirmed that this node's disk was not rolled back to a snapshot, a replica
+        // that looks complete may lack writes.
         ReplicaStatus status = event.cluster().view().isDiskChecked()
                 ? knownStatus(request, event.cluster().view().topology().settled())
                 : ReplicaStatus.INCOMPLETE;
@@ -71,6 +73,8 @@ public final class ReplicaWitness {
             scan.expiryNanos = event.nanosIn(KEEP_MILLIS);
             status = scan.result;
         }
+        // The answer is no. Forget the scan, so that the next question reads the replica again, which may have
+        // recovered.
         if (status != ReplicaStatus.OK && status != ReplicaStatus.STILL_SCANNING) {
             scans.remove(request.partition());
         }

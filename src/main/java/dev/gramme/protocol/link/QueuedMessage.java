@@ -23,7 +23,10 @@ final class QueuedMessage {
     /** Names the message in its fragments. */
     long number;
 
-    /** How often the queue's periodic check has found it waiting. Every second check reports progress. */
+    /**
+     * How often the queue's periodic check has found it waiting. Every second check reports progress, because the first
+     * may come right after the message was queued.
+     */
     int inspections;
 
     QueuedMessage(Message message, Slices encoded, long deadlineNanos, Lane lane) {
@@ -48,7 +51,10 @@ final class QueuedMessage {
         return MessageCodec.fragment(number, lane, encoded, offset, sentBytes);
     }
 
-    /** Returns the id of the request, or of the request that this message answers; 0 if there is none. */
+    /**
+     * Returns the id of the request, or of the request that this message answers; 0 for a message for which nobody
+     * waits.
+     */
     long requestId() {
         return switch (message) {
             case Message.KeyRequest request -> request.id();

@@ -110,6 +110,7 @@ public final class Reassembly {
             return null;
         }
         ByteBuffer free = freeBuffers.removeLast();
+        // A new buffer gets an eighth to spare, so that it also fits a next message that is slightly larger.
         return size <= free.capacity()
                 ? free.clear()
                 : ByteBuffer.allocate(Math.min(MAX_BUFFER_BYTES, size + size / 8));

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  * that it does not time out. Not thread-safe.
  */
 public final class SendQueue {
-    /** The limit for messages between members, which are few and small. */
+    /** The limit for {@link Lane#MEMBERS}: gossip and the control plane's other messages, which are few and small. */
     public static final long MAX_CONTROL_BYTES = 1 << 20;
 
-    /** How often the bulk lanes are inspected. A message is reported at every second inspection. */
+    /** How often the bulk lanes are searched for messages that have expired or need a report of progress. */
     static final long INSPECTION_NANOS = 100 * EventContext.NANOS_PER_MILLI;
 
     /** Covers the length before each message of a batch, and the header of a fragment. */
@@ -67,9 +67,10 @@ public final class SendQueue {
     private long inspectionNanos = Long.MIN_VALUE;
 
     /**
-     * @param maxBytes of messages about keys. A quarter is reserved for small ones, and transfers get half as much on
-     *     top
-     * @param firstNumber of the fragmented messages; far from those of this node's earlier queues, and not negative
+     * @param maxBytes of messages about keys. A quarter is reserved for small ones. Transfers have a further {@code
+     *     maxBytes / 2} of their own
+     * @param firstNumber fragmented messages are numbered upwards from here; not negative. The receiver tells messages
+     *     apart by their numbers, so these should be far from those of this node's earlier queues
      */
     public SendQueue(long maxBytes, long firstNumber) {
         this.maxBytes = maxBytes;
@@ -89,7 +90,8 @@ public final class SendQueue {
         QueuedMessage next = new QueuedMessage(message, encoded, deadlineNanos, laneOf(message, encoded.size()));
         QueuedMessage predecessor = next.lane.isBulk() ? bulkByRequest.get(next.requestId()) : null;
         // The sender has timed out and repeated a large message that is still queued. A duplicate would only slow the
-        // link down further.
+        // link down further. The bytes are compared too, because different messages can have one id: all without a
+        // requester have 0.
         if (predecessor != null && predecessor.encoded.matches(encoded)) {
             return true;
         }
@@ -173,14 +175,14 @@ public final class SendQueue {
         private final int minFragmentBytes;
 
         /** Whether the other node understands fragments and reports of progress. */
-        private final boolean isPeerNew;
+        private final boolean peerKnowsFragments;
 
         private final long nowNanos;
         private int takenBytes;
 
-        BatchBuilder(int batchBytes, boolean isPeerNew, long nowNanos) {
+        BatchBuilder(int batchBytes, boolean peerKnowsFragments, long nowNanos) {
             this.minFragmentBytes = Math.max(1, batchBytes / 4);
-            this.isPeerNew = isPeerNew;
+            this.peerKnowsFragments = peerKnowsFragments;
             this.nowNanos = nowNanos;
         }
 
@@ -189,21 +191,23 @@ public final class SendQueue {
          * waiting. The report for a request goes to this node; the one for a reply is sent to the other node.
          */
         void inspect(Lane lane) {
-            in(lane).messages.removeIf(this::expires);
+            in(lane).messages.removeIf(this::dropIfExpired);
             for (QueuedMessage waiting : in(lane).messages) {
+                // A message may have been queued just before its first inspection. Only the second shows that it has
+                // waited a whole interval, so those that leave sooner cause no reports. Id 0 means that nobody waits.
                 if (++waiting.inspections % 2 != 0 || waiting.requestId() == 0) {
                     continue;
                 }
                 Message.KeyReply report = waiting.progressReport();
                 if (!(waiting.message instanceof Message.KeyReply)) {
                     turn.progress.add(report);
-                } else if (isPeerNew) {
+                } else if (peerKnowsFragments) {
                     offer(report, MessageCodec.slices(report), Effects.NO_DEADLINE);
                 }
             }
         }
 
-        private boolean expires(QueuedMessage waiting) {
+        private boolean dropIfExpired(QueuedMessage waiting) {
             if (!waiting.isExpired(nowNanos)) {
                 return false;
             }
@@ -214,7 +218,8 @@ public final class SendQueue {
 
         void fillFrom(Lane lane, int limitBytes) {
             ArrayDeque<QueuedMessage> messages = in(lane).messages;
-            while (!messages.isEmpty() && (expires(messages.element()) || takes(messages.element(), limitBytes))) {
+            while (!messages.isEmpty()
+                    && (dropIfExpired(messages.element()) || takeRest(messages.element(), limitBytes))) {
                 messages.remove();
             }
         }
@@ -223,10 +228,10 @@ public final class SendQueue {
          * Takes the message whole if it fits, and otherwise a fragment if it may be split and enough room is left. An
          * empty frame always takes something, even beyond the limit. Returns whether nothing of the message is left.
          */
-        private boolean takes(QueuedMessage next, int limitBytes) {
+        private boolean takeRest(QueuedMessage next, int limitBytes) {
             int room = limitBytes - takenBytes - OVERHEAD_BYTES;
             boolean hasBegun = next.sentBytes > 0;
-            boolean maySplit = hasBegun || (isPeerNew && next.lane.isBulk());
+            boolean maySplit = hasBegun || (peerKnowsFragments && next.lane.isBulk());
             if (!hasBegun && (next.bytesLeft() <= room || (!maySplit && takenBytes == 0))) {
                 add(next.encoded, next.lane);
                 next.sentBytes = next.encoded.size();

@@ -24,8 +24,11 @@ public final class Discovery {
 
     private static final long SEED_RETRY_NANOS = 60_000_000_000L;
     private static final int SEEDS_AT_ONCE = 3;
+    /** How many members are contacted right after the start. Later it is {@link #MEMBERS_AT_ONCE} in each period. */
     private static final int MEMBERS_AT_FIRST = 16;
+    /** A member that has taken so many syncs without an answer counts as silent: see {@link #isUnanswered}. */
     private static final int MAX_UNANSWERED = 12;
+
     private static final int MEMBERS_AT_ONCE = 4;
 
     /**
@@ -135,6 +138,7 @@ public final class Discovery {
 
     /** Retries a sync that could not be sent. */
     public void undeliverable(NodeId to, long nowNanos) {
+        // The member is down or cut off, which explains its silence. It is no sign that its answers go astray.
         unanswered.remove(to);
         if (swim.isAlive(to)) {
             Retry before = retries.getOrDefault(to, new Retry(0, nowNanos));

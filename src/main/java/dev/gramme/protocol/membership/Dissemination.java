@@ -119,6 +119,7 @@ final class Dissemination {
         List<QueuedRumour> taken = new ArrayList<>();
         int bytes = 0;
         for (QueuedRumour queued : queue) {
+            // The first rumour is taken whatever its size, or one above the limit would never be sent.
             if (bytes + queued.bytes() <= MAX_BYTES || taken.isEmpty()) {
                 taken.add(queued);
                 bytes += queued.bytes();

@@ -128,6 +128,7 @@ final class DuplicateIdResolver {
 
     void tick(long nowNanos) {
         new TreeMap<>(conflicts).forEach((id, conflict) -> {
+            // A ping that could not be sent will get no answer, so the next try comes sooner.
             if (nowNanos - conflict.pingedNanos >= (conflict.undelivered ? timeoutNanos / 2 : timeoutNanos)) {
                 pingAgain(id, conflict, nowNanos);
             }

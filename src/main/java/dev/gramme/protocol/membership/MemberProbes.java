@@ -129,6 +129,8 @@ final class MemberProbes {
             ackedLate(from, number);
             return;
         }
+        // A failed test of reachability does not worsen this node's health, so a successful one does not improve it. A
+        // full probe does, once.
         if (!probe.answeredByProxy && !probe.reachabilityOnly) {
             health.improve();
         }
@@ -174,6 +176,8 @@ final class MemberProbes {
             probe.undelivered = true;
             pingIndirectly(number, probe);
         } else {
+            // This proxy never got the request. Its missing nack must neither be awaited nor count against this node's
+            // health.
             probe.askedProxies.remove(to);
         }
         endIfHopeless(number, probe);
@@ -198,7 +202,7 @@ final class MemberProbes {
         });
         due.forEach(number -> advance(number, probes.get(number), nowNanos));
         relays.tick(nowNanos);
-        timedOut.values().removeIf(j -> nowNanos >= j.untilNanos());
+        timedOut.values().removeIf(late -> nowNanos >= late.untilNanos());
     }
 
     private void advance(long number, @Nullable Probe probe, long nowNanos) {
@@ -256,8 +260,8 @@ final class MemberProbes {
         if (probe.reachabilityOnly || probe.answeredByProxy) {
             return;
         }
-        // A proxy that sent neither ack nor nack suggests that the fault is this node's. A ping that could not be sent
-        // says nothing about this node's speed.
+        // A proxy that sent neither ack nor nack suggests that the fault is this node's. Without any proxy, the failed
+        // probe itself does. A ping that could not be sent says nothing about this node's speed.
         int missedNacks = probe.askedProxies.size() - probe.nacks;
         if (!probe.undelivered) {
             health.worsen(probe.askedProxies.isEmpty() ? 1 : missedNacks);

@@ -152,7 +152,8 @@ final class Members {
                 if (aboutSelf) {
                     refute(accused);
                 } else if (isDownReportFromOtherSite(accused)) {
-                    learn(new Rumour.Accused(accused.member(), accused.incarnation(), false, accused.accuser()));
+                    learn(new Rumour.Accused(
+                            accused.member(), accused.incarnation(), /* down= */ false, accused.accuser()));
                 } else {
                     learn(accused);
                 }
@@ -192,6 +193,7 @@ final class Members {
 
     private void refute(Rumour.Accused accused) {
         if (accused.incarnation() >= localDescriptor.incarnation() && !isYielding) {
+            // Others have missed this node's answers, so it may be the slow one.
             health.worsen(1);
             localDescriptor = localDescriptor.withIncarnation(accused.incarnation() + 1);
             announce();
@@ -246,6 +248,7 @@ final class Members {
             updateSuspicion(id);
             changed();
         }
+        // The table keeps one accusation per member, so that of a further accuser is no news to it, but still counts.
         confirm(accused);
     }
 

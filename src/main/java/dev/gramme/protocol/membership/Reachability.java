@@ -60,7 +60,10 @@ final class Reachability {
         peers.values().forEach(peerHealth -> peerHealth.extendDeadlines(nanos));
     }
 
-    /** Notes that connections are made again to all peers that answered before. */
+    /**
+     * Notes that connections are made again to all peers that answered before. Doubtful ones are left out, because a
+     * peer that is connecting counts as reachable.
+     */
     void reconnect(long nowNanos) {
         peers.forEach((id, peerHealth) -> {
             if (!doubtful.contains(id)) {

@@ -82,6 +82,7 @@ public final class Swim {
         health = new LocalHealth(timings);
         members = new Members(localDescriptor, timings, health, random.split(), nowNanos);
         gossipSender = new GossipSender(members, out, timings.lifeguard());
+        // The probes' numbers begin at 40 bits from the boot id, far below those that callers of ping() use.
         probes = new MemberProbes(
                 timings, health, MembershipTable.mix(localDescriptor.bootId()) >>> 24, members, gossipSender);
         duplicateIdResolver = new DuplicateIdResolver(timings, members, probes, gossipSender, out);
@@ -155,7 +156,8 @@ public final class Swim {
 
     /** Probes the next member, skipping those with a full probe (one that may end in a suspicion) in flight. */
     private void beginPeriod() {
-        NodeId target = members.order().next(id -> isProbed(id) && !probes.isProbing(id, false));
+        NodeId target =
+                members.order().next(id -> isProbed(id) && !probes.isProbing(id, /* reachabilityOnly= */ false));
         if (target != null) {
             probes.probe(target, /* reachabilityOnly= */ false, nowNanos);
         }
@@ -178,7 +180,9 @@ public final class Swim {
 
     /** Whether the member is doubtful, may be probed, and no probe of its reachability is in flight yet. */
     private boolean isDoubtful(NodeId id) {
-        return members.reachability().doubtful().contains(id) && isProbed(id) && !probes.isProbing(id, true);
+        return members.reachability().doubtful().contains(id)
+                && isProbed(id)
+                && !probes.isProbing(id, /* reachabilityOnly= */ true);
     }
 
     private boolean isProbed(NodeId id) {
@@ -307,6 +311,8 @@ public final class Swim {
      */
     public SenderKind introduce(MemberDescriptor descriptor) {
         SenderKind senderKind = senderKind(descriptor.id(), descriptor.bootId());
+        // Another process with this id is thought to be running. The new one may be its restart or a duplicate, and
+        // only a ping to the known address can tell.
         if (senderKind == SenderKind.RIVAL && members.isAlive(descriptor.id())) {
             duplicateIdResolver.rivalSpoke(descriptor.id(), descriptor.bootId(), descriptor, nowNanos);
             return SenderKind.RIVAL;
@@ -321,7 +327,7 @@ public final class Swim {
      */
     public void checkForCopy(MemberDescriptor descriptor) {
         if (senderKind(descriptor.id(), descriptor.bootId()) == SenderKind.RIVAL && members.isAlive(descriptor.id())) {
-            duplicateIdResolver.rivalSpoke(descriptor.id(), descriptor.bootId(), null, nowNanos);
+            duplicateIdResolver.rivalSpoke(descriptor.id(), descriptor.bootId(), /* descriptor= */ null, nowNanos);
         }
     }
 
@@ -339,6 +345,8 @@ public final class Swim {
                 members.learn(rumour);
             }
         }
+        // A peer that this node could not reach is talking again. That proves only one direction, so test the other
+        // now.
         if (isDoubtful(from)) {
             probes.probe(from, /* reachabilityOnly= */ true, nowNanos);
         }
@@ -362,11 +370,13 @@ public final class Swim {
         switch (senderKind(from, gossip.bootId())) {
             case MEMBER -> handleGossip(from, gossip);
             case UNKNOWN -> out.sync(from, /* everything= */ false);
+            // A rival's rumours are ignored and its pings get no ack, because it may be a duplicate. Only its answer to
+            // the ping that decides that matters.
             case RIVAL -> {
                 boolean answers = message instanceof Message.Ack ack
                         && duplicateIdResolver.answered(from, gossip.bootId(), ack.sequence());
                 if (!answers) {
-                    duplicateIdResolver.rivalSpoke(from, gossip.bootId(), null, nowNanos);
+                    duplicateIdResolver.rivalSpoke(from, gossip.bootId(), /* descriptor= */ null, nowNanos);
                 }
                 return;
             }
@@ -417,7 +427,8 @@ public final class Swim {
 
     /** Probes a member at once to which a message could not be sent, unless that is known or being probed already. */
     private void handleSendFailure(NodeId id) {
-        boolean fresh = !members.reachability().peer(id).isUnreachable() && !probes.isProbing(id, false);
+        boolean fresh = !members.reachability().peer(id).isUnreachable()
+                && !probes.isProbing(id, /* reachabilityOnly= */ false);
         if (fresh && members.membershipTable().descriptor(id) != null && isProbed(id)) {
             members.reachability().recordSendFailure(id);
             probes.probe(id, /* reachabilityOnly= */ false, nowNanos);

@@ -11,7 +11,7 @@ import dev.gramme.model.version.Bytes;
  *     one
  * @param position where to continue: {@code next} of the previous piece; empty for the first one
  * @param heldBytes how much of the partition the sender has already. The owner declines a new transfer unless it has
- *     much more
+ *     much more, because fetching only the keys that differ is then cheaper than sending the whole file
  */
 public record FileRequest(
         long id, int partition, long ring, long transferId, Bytes position, int maxBytes, long heldBytes)

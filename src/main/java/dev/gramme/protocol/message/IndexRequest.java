@@ -26,8 +26,8 @@ public record IndexRequest(long id, long rings, List<Item> items) implements Mes
      * @param number by which the answer names the item
      * @param partition of the entry; if {@code state} is empty, of the entry's value
      * @param state says whether the entry is present, and since when; the receiver merges it into its own
-     * @param fence the purged fence of this partition, as the receiver has last named it; 0 if it has not. It shows
-     *     that the item is no delayed duplicate from before that purge
+     * @param fence the purged fence of this partition, as the receiver has last named it; {@link PurgeFence#NONE} if it
+     *     has not. It shows that the item is no delayed duplicate from before that purge
      */
     public record Item(int number, int partition, Key entry, VersionSet state, PurgeFence fence) {
         /** The size of the entry's name and value. */

@@ -20,8 +20,8 @@ public sealed interface ListReply extends Message.KeyReply {
      * A page of keys. For records it may include their states.
      *
      * @param fence the answering node's purge fence from before it read the page. It reveals states that are older than
-     *     a purge and could bring a deleted value back. It is 0 in a refusal, and if the request did not ask for
-     *     records, because such a page has no states
+     *     a purge and could bring a deleted value back. It is {@link PurgeFence#NONE} in a refusal, and if the request
+     *     did not ask for records, because such a page has no states
      */
     record Keys(long id, ReplicaStatus status, KeyPage page, PurgeFence fence) implements Page {}
 

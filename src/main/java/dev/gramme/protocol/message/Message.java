@@ -129,10 +129,15 @@ public sealed interface Message
         /** The order of the constants is part of the wire format. */
         public enum Consent {
             GIVEN,
+            /** The node has another ring than the question names, or a change is in progress. */
             OTHER_RING,
+            /** It runs without {@code --evict-after}. */
             NO_SETTING,
+            /** It has not found the member down for the whole period. */
             TOO_EARLY,
+            /** It is rebuilding partitions, for which it may need the absent member. */
             INCOMPLETE,
+            /** It is the evicted member, and must hand off its data before it rejoins. */
             NOT_EMPTY
         }
     }
@@ -150,6 +155,7 @@ public sealed interface Message
      * @param incomplete the partitions that it owns and may have lost data of; must not be modified
      */
     record StorageReport(long freeBytes, List<Long> partitionBytes, BitSet incomplete) {
+        /** Stands in for a missing report. Its free space is unlimited, so that it shows no shortage. */
         public static final StorageReport UNKNOWN = new StorageReport(Long.MAX_VALUE, List.of(), new BitSet());
 
         public StorageReport {
@@ -242,9 +248,11 @@ public sealed interface Message
     record Report(long id, Bytes json) implements ReportMessage {}
 
     /**
-     * Tries a link. The receiver's transport answers it over the same connection.
+     * Tries a link. The receiver's transport answers it over the same connection. Either message can be padded, because
+     * some faulty links pass small messages and lose only large ones.
      *
-     * @param followsLoss whether the sender's previous probe of this link has lost a large message
+     * @param followsLoss whether the sender's previous probe of this link has lost a large message. That tells the
+     *     receiver that the sender's connections to it lose such messages
      */
     record LinkProbe(boolean wantsLargeReply, boolean followsLoss, Bytes padding) implements ReportMessage {}
 
@@ -258,7 +266,8 @@ public sealed interface Message
      * @param bootId the boot of the receiver for which the request is meant, as in {@link MemberDescriptor#bootId}; 0
      *     if the sender does not know it. A node that has restarted since does not carry the put out, because it can't
      *     know whether it has already done so
-     * @param offerEndMillis if not 0, the put is an offer, which the receiver must decline from this time of day on
+     * @param offerEndMillis if not 0, the put is an offer, which the receiver must decline from this time of day on.
+     *     The sender may have turned to another owner by then, and a late duplicate could undo the client's next write
      */
     record CoordinatePut(long id, KeyCommand command, PurgeFence fence, long bootId, long offerEndMillis)
             implements KeyRequest {

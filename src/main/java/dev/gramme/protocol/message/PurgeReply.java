@@ -38,7 +38,11 @@ public sealed interface PurgeReply extends Message.KeyReply {
     /** Answers a {@link PurgeRequest.Inquiry}. */
     record PurgeStatus(long id, Knowledge knowledge) implements PurgeReply {}
 
-    /** An owner's knowledge of a purge. The order of the constants is part of the wire format. */
+    /**
+     * An owner's knowledge of a purge that the sender seems to have missed. The sender's data may hold deleted values,
+     * but it quarantines that data only if the answers confirm the purge: one {@link #CARRIED_OUT}, or two {@link
+     * #PROMISED}. The order of the constants is part of the wire format.
+     */
     enum Knowledge {
         /** Its running process carried out this purge or a later one, so every member had promised the fence. */
         CARRIED_OUT,

@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  * the Merkle tree where the hashes differ, and then fetches the keys and states of the leaves that it reaches.
  */
 public sealed interface RepairRequest extends Message.PartitionRequest {
-    /** A bit of the id: the sender is rebuilding the partition. Nodes before format 18 only repeat it in the reply. */
+    /**
+     * A bit of the id: the sender is rebuilding the partition, so the receiver charges the answer to its budget for
+     * recovery, not to that for routine background work. It is no field, so that nodes before format 18 can decode the
+     * request: they only repeat the bit in the reply.
+     */
     long OF_REBUILD = 1L << 62;
 
     default boolean isOfRebuild() {
@@ -29,7 +33,7 @@ public sealed interface RepairRequest extends Message.PartitionRequest {
      * @param level the level of the nodes; 0 is the root
      * @param knownRoot the sender's hash of the root, if that is requested, so that an equal one ends the comparison;
      *     otherwise 0
-     * @param purgedFence the number of the sender's last purge of tombstones, by which the receiver notices if one of
+     * @param purgedFence the fence of the sender's last purge of tombstones, by which the receiver notices if one of
      *     the two has missed a purge
      */
     record TreeNodes(

@@ -25,15 +25,19 @@ public enum ReplicaStatus {
      * deleted value back. Nothing was written.
      */
     OUTDATED,
-    /** The node is configured never to purge tombstones. */
+    /** The node is configured never to purge (collect) tombstones. */
     NOT_COLLECTING,
     /** Like {@link #INCOMPLETE}, but the loss is certain, so a key that the answer lacks may well have existed. */
     DAMAGED;
 
-    /** An owner can't apply the delta of a {@link Message.ReplicaPut}, and needs the whole state. */
+    /**
+     * An owner can't apply the delta of a {@link Message.ReplicaPut}, and needs the whole state. This is no alias of
+     * {@link #OVERLOADED}, because a put can be refused for overload too, and the sender must tell the two apart.
+     */
     public static final ReplicaStatus LACKS_BASE = INCOMPLETE;
 
-    // These share the number of OVERLOADED on the wire. The kind of request tells which is meant.
+    // These are other names for OVERLOADED, and equal to it. A new constant would need a new message format, which
+    // older members can't decode. The kind of request tells which is meant.
 
     /** The witness of a repair has not read its whole partition yet. */
     public static final ReplicaStatus STILL_SCANNING = OVERLOADED;
@@ -51,8 +55,10 @@ public enum ReplicaStatus {
     public static final ReplicaStatus BUCKET_IS_STRONG = OVERLOADED;
 
     /**
-     * In an {@link IntactReply}: the partition was intact until its directory was copied. Version 0.6 treats it like
-     * {@link #INCOMPLETE}.
+     * In an {@link IntactReply}: the replica was intact until the node's data directory was copied, as when the node
+     * moved to another machine. The copy may be an old one, so one such answer proves nothing. But two count as an
+     * intact replica, because each node would have noticed if the other's directory were older. Otherwise moving two
+     * owners could make a partition count as lost. Version 0.6 treats this answer like {@link #INCOMPLETE}.
      */
     public static final ReplicaStatus ONLY_COPIED = OVERLOADED;
 }

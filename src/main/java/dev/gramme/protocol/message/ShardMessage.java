@@ -44,7 +44,7 @@ public sealed interface ShardMessage extends Message {
     /**
      * Slows down a bucket's writers, because the publisher of its history is behind.
      *
-     * @param published how many changes its last page had
+     * @param published how many changes its last page had. The receiver admits further writes in proportion to that
      * @param millis for how long writers are slowed down, unless another message follows; 0 to end that
      */
     record Pace(Shard shard, int published, int millis) implements ShardMessage {}

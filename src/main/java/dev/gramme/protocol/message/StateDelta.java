@@ -40,8 +40,9 @@ public record StateDelta(long baseDigest, long digest, Ballot accepted, Ballot p
     }
 
     /**
-     * Whether a stored state is at least as late as this delta's result. The promised ballots are compared first,
-     * because a key that was purged may have a new promise, and nothing accepted.
+     * Whether a stored state is at least as late as this delta's result, so that the replay of the commit log loses
+     * nothing if it can't apply the delta. The promised ballots are compared first, because a key that was purged may
+     * have a new promise, and nothing accepted.
      */
     public boolean isSupersededBy(VersionSet stored) {
         if (isOfDocument()) {

@@ -15,7 +15,7 @@ public sealed interface TreeReply extends Message.KeyReply {
     /**
      * @param unchanged whether the root has the hash that was in the request; then there are no hashes
      * @param hashes of the children of each requested node, in the same order
-     * @param purgedFence the number of the answering node's last purge of tombstones, by which the other one notices if
+     * @param purgedFence the fence of the answering node's last purge of tombstones, by which the other one notices if
      *     it has missed a purge
      */
     record TreeHashes(long id, ReplicaStatus status, boolean unchanged, List<Long> hashes, PurgeFence purgedFence)

@@ -17,17 +17,19 @@ public record Vote(long id, ReplicaStatus status, boolean isGranted, Ballot ball
         implements Message.KeyReply {
     /** The owner can't take part. */
     public static Vote abstention(long id, ReplicaStatus why) {
-        return new Vote(id, why, false, Ballot.NONE, false, VersionSet.EMPTY);
+        return new Vote(id, why, /* isGranted= */ false, Ballot.NONE, /* unchanged= */ false, VersionSet.EMPTY);
     }
 
     /** The ballot is too low: the owner has promised a higher one, or has purged tombstones that are newer than it. */
     public static Vote outbid(long id, Ballot highest) {
-        return new Vote(id, ReplicaStatus.OK, false, highest, false, VersionSet.EMPTY);
+        return new Vote(
+                id, ReplicaStatus.OK, /* isGranted= */ false, highest, /* unchanged= */ false, VersionSet.EMPTY);
     }
 
     /** The request had only the difference from a state that the owner lacks. The owner needs the whole state. */
     public static Vote withoutBase(long id, Ballot ballot) {
-        return new Vote(id, ReplicaStatus.OUTDATED, false, ballot, false, VersionSet.EMPTY);
+        return new Vote(
+                id, ReplicaStatus.OUTDATED, /* isGranted= */ false, ballot, /* unchanged= */ false, VersionSet.EMPTY);
     }
 
     public boolean lacksBase() {

@@ -25,7 +25,8 @@ public sealed interface VoteRequest extends Message.KeyRequest {
     /**
      * Asks the owner to accept no lower ballot from now on, and for its state unless that has the digest.
      *
-     * @param streamTime when the bucket's stream was last set, as far as the proposer knows; 0 if never
+     * @param streamTime when the bucket's stream was last set, as far as the proposer knows; 0 if never. An owner
+     *     refuses a proposer that has missed the beginning of a history, because the history would lack its writes
      */
     record Prepare(long id, Key key, long ring, Ballot ballot, long knownDigest, long streamTime)
             implements VoteRequest {

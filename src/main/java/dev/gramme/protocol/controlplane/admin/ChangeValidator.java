@@ -131,7 +131,10 @@ final class ChangeValidator {
                 .or(() -> ChosenQuorums.rejection(buckets, replicas));
     }
 
-    /** All members that are not being removed must understand the change, and so must the other running nodes. */
+    /**
+     * All members that are not being removed must understand the change, and so must the other running nodes, because
+     * gossip brings it to them too.
+     */
     private Optional<Rejection> rejectionOfOlderNodes(String feature, int format, Collection<StagedChange> others) {
         SortedSet<NodeId> nodes = new TreeSet<>(topology.settled().memberIds());
         others.stream()
@@ -174,6 +177,7 @@ final class ChangeValidator {
                 .or(() -> rejectionOfJoin(successor));
     }
 
+    /** @param instead what the operator should do if the node is alive */
     private Optional<Rejection> rejectionOfRemove(NodeId node, String instead) {
         return isDown(node)
                 ? Optional.empty()
@@ -227,6 +231,8 @@ final class ChangeValidator {
             return Rejection.of(
                     node + " is alive (" + stateOf(node) + "), and only a member that is down can be evicted");
         }
+        // Another member's eviction may still be staged although that member is back. The plan leaves it out, so it
+        // must not count as a second eviction.
         List<StagedChange> inEffect = others.stream()
                 .filter(other -> other.kind() != StagedChange.Kind.EVICT || isDown(other.node()))
                 .toList();

@@ -89,6 +89,7 @@ public final class ClusterAdmin {
                 ClusterCommandOutcome.refused(self + " is in a cluster already, with ring "
                         + transition.settled().version());
             case ClusterCommand.Stage stage -> stage(stage);
+            // The control plane has held this command back until the survey had ended.
             case ClusterCommand.Survey ignored -> ClusterCommandOutcome.DONE;
             case ClusterCommand.Plan ignored -> plan();
             case ClusterCommand.Commit commit -> commit(commit, propose);
@@ -247,6 +248,8 @@ public final class ClusterAdmin {
         if (plan == null) {
             return answer;
         }
+        // No operator checks whether the data fits, so the estimate from average sizes is not good enough. It is used
+        // only for members whose version can't report their sizes.
         for (NodeId node : plan.after().memberIds()) {
             if (descriptors.get(node) instanceof MemberDescriptor descriptor
                     && descriptor.wireFormat() >= Formats.STORAGE_REPORTS

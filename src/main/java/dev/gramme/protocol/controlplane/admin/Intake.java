@@ -6,8 +6,10 @@ package dev.gramme.protocol.controlplane.admin;
  * @param partitions how many it gains
  * @param bytes their size
  * @param missingBytes the part of them that it does not hold yet
- * @param largestMissingBytes the most that it lacks of one partition
- * @param largestBytes the size of the largest partition that it owns in either ring
+ * @param largestMissingBytes the most that it lacks of one partition. A file that is being copied takes space before it
+ *     counts as held, so a check of the free space leaves this much out
+ * @param largestBytes the size of the largest partition that it owns in either ring. It must keep that much free to
+ *     rewrite the partition's file
  */
 public record Intake(int partitions, long bytes, long missingBytes, long largestMissingBytes, long largestBytes) {
     static final Intake NONE = new Intake(0, 0, 0, 0, 0);

@@ -48,7 +48,8 @@ public final class KeyAgreement {
     /**
      * One check that waits for its result.
      *
-     * @param since the first wave of pings whose answers count
+     * @param since the first wave of pings whose answers count. It is sent after the question, because an earlier
+     *     answer may be from before a key's removal
      */
     private record Question(long request, boolean toAll, long since, long deadlineNanos) {}
 
@@ -121,7 +122,10 @@ public final class KeyAgreement {
         agreed.clear();
     }
 
-    /** Waives the majority until one is back, because an operator on this host says that most members are gone. */
+    /**
+     * Waives the majority until one is back, because an operator on this host says that most members are gone. Their
+     * earlier answers are forgotten, or these would end the waiver at once.
+     */
     public void membersLost() {
         areMembersLost = true;
         remembering.clear();
@@ -144,6 +148,8 @@ public final class KeyAgreement {
 
     /** A member that answers a ping has the same keys. {@link #sameKeys} was called before. */
     public void answered(NodeId member, long sequence) {
+        // Every ack arrives here, also those of failure detection and of an earlier boot's waves. Their numbers lie
+        // outside this boot's waves.
         long answeredWave = sequence - firstSequence;
         if (answeredWave > 0 && answeredWave <= wave) {
             agreed.merge(member, answeredWave, Math::max);
@@ -197,6 +203,8 @@ public final class KeyAgreement {
 
     private KeyComparison compare(Question question, KeyVoters voters, Situation situation) {
         Predicate<NodeId> hasSame = id -> id.equals(self) || agreed.getOrDefault(id, 0L) >= question.since();
+        // A member counts only if it can't have forgotten keys. This node also needs them on its disk, or a crash could
+        // take a change back from the majority that has acknowledged it.
         Predicate<NodeId> agrees = id ->
                 id.equals(self) ? !mayLack && situation.areKeysSaved() : hasSame.test(id) && remembering.contains(id);
         boolean isMajority = areMembersLost || situation.isRingCurrent() && voters.isMajority(agrees);

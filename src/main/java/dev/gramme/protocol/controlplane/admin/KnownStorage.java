@@ -33,6 +33,7 @@ public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<N
             }
             long bytes = largestReplica < 0 ? averageBytes : largestReplica;
             for (NodeId owner : before.owners(partition)) {
+                // A present owner receives nothing of this partition, but it may be the owner's largest.
                 intakes.merge(owner, new Intake(0, 0, 0, 0, bytes), Intake::plus);
             }
             for (NodeId owner : after.owners(partition)) {
@@ -52,6 +53,9 @@ public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<N
         return partition < sizes.size() ? sizes.get(partition) : -1;
     }
 
+    /**
+     * The average size of a replica. Members that store nothing, as after the loss of a disk, would make it too low.
+     */
     private static long averageBytes(Ring ring, SortedMap<NodeId, MemberDescriptor> descriptors) {
         long bytes = 0;
         long places = 0;

@@ -38,6 +38,7 @@ public final class PlanSpace {
                 long extra = extraBytes.getOrDefault(share.id(), 0L);
                 long spareBytes = free - reserveBytes(share.largestPartitionBytes());
                 long roomBytes = (long) (MAX_SHARE_OF_FREE_SPACE * Math.max(0, spareBytes));
+                // A node below its reserve is full already, so it lacks room even for partitions that are empty.
                 if (spareBytes < 0 || share.bytesToReceive() + extra > roomBytes) {
                     shortages.add(share.id() + " would receive about " + Units.bytes(share.bytesToReceive())
                             + (extra == 0 ? "" : " and needs " + Units.bytes(extra) + " more after a failed attempt")

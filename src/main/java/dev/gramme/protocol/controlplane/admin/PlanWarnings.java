@@ -46,6 +46,7 @@ final class PlanWarnings {
         missingZones(after, warnings);
         evictions(before, after, warnings);
         for (NodeId node : excluded) {
+            // An evicted member is excluded too, but loses nothing, and has its own warning above.
             if (after.isEvicted(node)) {
                 continue;
             }
@@ -160,6 +161,10 @@ final class PlanWarnings {
                 .toList();
     }
 
+    /**
+     * Warns of partitions whose remaining owners are no majority. Any half includes an owner of each acknowledged
+     * write, but fewer may not. Partitions that lose all owners have their own warning.
+     */
     private static void strongKeys(Ring before, SortedSet<NodeId> excluded, List<String> warnings) {
         int halved = 0;
         int outvoted = 0;

@@ -121,6 +121,7 @@ final class PlannedMembers {
         byId.put(successor.id(), successor);
         successors.put(old.id(), successor);
         excluded.add(old.id());
+        // The successor may be the evicted member itself, which is back. It is in the ring again, so its eviction ends.
         eviction = settled.isEvicted(successor.id()) ? null : eviction;
     }
 
@@ -134,7 +135,7 @@ final class PlannedMembers {
         return next.withEviction(eviction);
     }
 
-    /** The claim that these changes need; null if none. */
+    /** The claim that these changes need; null if none. It raises the ring's version itself. */
     @Nullable
     ClaimRequest claimRequest() {
         return needsClaim

@@ -94,6 +94,9 @@ public final class RingOperations {
         }
     }
 
+    /**
+     * A data plane's report may arrive after its change has been superseded, and must not be shown for the next one.
+     */
     private boolean isCurrentChange(Proposal.Id change) {
         Proposal proposal = transition.proposal();
         return proposal != null && proposal.id().isSameChange(change);
@@ -116,6 +119,7 @@ public final class RingOperations {
                     "this node can't store the ring on its disk, and takes no further step until it can: " + error);
         }
         waitingFor.addAll(missingZones);
+        // If zones are missing, the blockers would only add that no member has sent a ring, which is the wrong cause.
         if (missingZones.isEmpty()) {
             waitingFor.addAll(TransitionBlockers.lines(transition.topology(), waiting, progress, liveness));
             waitingFor.addAll(transferRefusals.lines());

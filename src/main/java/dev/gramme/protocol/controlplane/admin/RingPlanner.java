@@ -114,7 +114,9 @@ final class RingPlanner {
 
     /**
      * Validates the changes and applies them to the members. An impossible join or eviction, or an impossible change of
-     * a node outside the ring, is left out with a warning. Any other rejection refuses the whole plan.
+     * a node outside the ring, is left out with a warning. These lapse in normal operation, as when a joining node
+     * stops or an absent member returns, and must not block the rest. Any other rejection refuses the whole plan. That
+     * includes a change of N, whose node id only looks as if it were outside the ring.
      */
     private Draft draft(List<StagedChange> staged) {
         List<String> warnings = new ArrayList<>();
@@ -234,6 +236,7 @@ final class RingPlanner {
             String description = change.node() + " " + change.kind() + " " + change.weight() + " " + change.successor();
             hash = 31 * hash + description.hashCode();
         }
+        // The proposal is made only for its hash of the ring and the exclusions. Its number and proposer are dummies.
         hash = 31 * hash
                 + new Proposal(0, after.members().firstKey(), settled.version(), after, excluded)
                         .id()

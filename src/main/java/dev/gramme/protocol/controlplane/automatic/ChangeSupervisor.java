@@ -81,6 +81,7 @@ public final class ChangeSupervisor {
         }
     }
 
+    /** The room that receivers lacked in earlier attempts. It lapses with the ring, because other data moves then. */
     private SortedMap<NodeId, Long> extraBytes() {
         return attempt != null && attempt.base() == ring.topology().settled().version()
                 ? attempt.extraBytes()

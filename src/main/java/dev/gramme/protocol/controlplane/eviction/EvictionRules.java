@@ -37,6 +37,7 @@ record EvictionRules(
         if (topology.settled().eviction() instanceof Eviction eviction) {
             return statusOf(eviction);
         }
+        // The settled ring has no eviction, so this one belongs to the change in progress.
         if (topology.evicted() instanceof NodeId member) {
             return new EvictionStatus(
                     member,
@@ -69,6 +70,9 @@ record EvictionRules(
         return timings.evicts() && cluster.isDown(member) && timers.hasBeenAway(member, timings.evictAfter());
     }
 
+    /**
+     * Whether the member may be evicted now. Unlike in {@link #isDue}, the period starts again with each ring change.
+     */
     private boolean isOverdue(NodeId member) {
         return timings.evicts() && cluster.isDown(member) && timers.hasBeenDown(member, timings.evictAfter());
     }
@@ -167,6 +171,8 @@ record EvictionRules(
                 && IntStream.range(0, topology.settled().partitions()).anyMatch(p -> topology.gains(self, p))) {
             return Optional.of("the disk of " + self + " was full");
         }
+        // Another member that is down blocks the change, but may only be restarting, so it gets time. Without automatic
+        // evictions there is no period for that, and the one for rejoins stands in.
         Duration period = timings.evicts() ? timings.evictAfter() : timings.rejoinAfter();
         return othersThan(member)
                 .filter(other -> timers.hasBeenDown(other, period))
@@ -185,6 +191,7 @@ record EvictionRules(
         return voters;
     }
 
+    /** Only the lowest member that is not down polls and proposes, so that the members make no rival proposals. */
     boolean isProposer() {
         return cluster.topology().settled().memberIds().stream()
                 .filter(member -> !cluster.isDown(member))
@@ -198,6 +205,8 @@ record EvictionRules(
             return Consent.OTHER_RING;
         }
         if (ring.isEvicted(question.member())) {
+            // The question is about a rejoin. The evicted member may hold the only copy of some writes, and a joining
+            // node sets its old data aside. So it consents only once it has handed off everything.
             return ring.isEvicted(self) && !own.isEmpty() ? Consent.NOT_EMPTY : Consent.GIVEN;
         }
         if (!timings.evicts()) {
@@ -206,6 +215,7 @@ record EvictionRules(
         if (!isOverdue(question.member())) {
             return Consent.TOO_EARLY;
         }
+        // A rebuild needs all other owners, including the absent one, so the eviction could not finish.
         return own.isComplete() ? Consent.GIVEN : Consent.INCOMPLETE;
     }
 

@@ -18,6 +18,10 @@ public record EvictionTimings(Duration evictAfter, Duration rejoinAfter) {
         return !evictAfter.isZero();
     }
 
+    /**
+     * How long an evicted member must be up before it rejoins, so that one that keeps failing does not move data back
+     * and forth.
+     */
     Duration probation(Eviction eviction) {
         return eviction.isAutomatic() && evicts() ? evictAfter : rejoinAfter;
     }

@@ -74,6 +74,8 @@ public final class Evictor {
         if (status == null || status.stage() == Stage.AWAY) {
             withdrawal = "";
         }
+        // There is nothing to propose now, so any poll is abandoned. But a change in progress may have to be withdrawn,
+        // which any member may do, because its proposer may be down.
         if (status == null || !status.waitingFor().isEmpty()) {
             question = null;
             obstacle = "";
@@ -124,6 +126,8 @@ public final class Evictor {
                 effects.add(new ControlEffect.Send(from, answer(asked, rules)));
             }
             case Message.EvictionAnswer answer -> {
+                // Ignore an answer to an earlier poll, and one that comes when the change is no longer due or is
+                // blocked.
                 if (question instanceof Message.EvictionQuestion asked
                         && answer.round() == asked.round()
                         && rules.status() instanceof EvictionStatus status

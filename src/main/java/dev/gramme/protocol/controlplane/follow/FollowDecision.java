@@ -29,8 +29,8 @@ public record FollowDecision(
         Optional<Rejection> readyObstacle) {
     /** Nothing to do, and the node keeps running. */
     public static final FollowDecision NONE =
-            new FollowDecision(RingStep.NONE, false, Optional.empty(), List.of(), Optional.empty());
+            new FollowDecision(RingStep.NONE, /* mayStop= */ false, Optional.empty(), List.of(), Optional.empty());
 
     public static final FollowDecision STOP =
-            new FollowDecision(RingStep.NONE, true, Optional.empty(), List.of(), Optional.empty());
+            new FollowDecision(RingStep.NONE, /* mayStop= */ true, Optional.empty(), List.of(), Optional.empty());
 }

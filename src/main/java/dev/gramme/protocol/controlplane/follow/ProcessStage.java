@@ -2,7 +2,10 @@ package dev.gramme.protocol.controlplane.follow;
 
 import dev.gramme.model.ring.Topology;
 
-/** Whether a node's process may be announced to those who wait for it. */
+/**
+ * Whether a node's process takes requests yet, for the code that waits for its start. A recovered node is still {@link
+ * #STARTING} until it has a ring (a version above 0), because it can route no request without one.
+ */
 public enum ProcessStage {
     STARTING,
     READY,

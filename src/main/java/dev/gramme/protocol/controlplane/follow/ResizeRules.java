@@ -37,6 +37,7 @@ final class ResizeRules {
         if (!size.isKnown()) {
             return new RingStep.Blocked("the size can't be read: " + size.failure());
         }
+        // A size of 0 stops the whole cluster, which keeps its ring and its data for the next start.
         if (size.pods() == 0) {
             return RingStep.NONE;
         }
@@ -125,6 +126,7 @@ final class ResizeRules {
         Ring ring = situation.topology().settled();
         SortedSet<NodeId> needed = new TreeSet<>(ring.memberIds());
         needed.addAll(situation.pods().wanted(situation.size()));
+        // An evicted pod is wanted, but ring changes do not wait for it, so it need not answer.
         needed.removeIf(ring::isEvicted);
         SortedMap<NodeId, Long> freeBytes = new TreeMap<>();
         for (NodeId node : needed) {
@@ -148,6 +150,8 @@ final class ResizeRules {
         }
         Optional<NodeId> lowest =
                 ring.memberIds().stream().filter(situation.pods()::contains).min(PodSet.ORDER);
+        // The ring has only members of other sets, such as another site's. Only a member can commit, and those do not
+        // follow this set's size, so an operator must.
         if (lowest.isEmpty()) {
             return new RingStep.Blocked("no pod of " + situation.pods().name()
                     + " is a member yet. Let the first ones in with `gramme cluster commit`");

@@ -52,8 +52,10 @@ public final class SizeFollower {
      */
     private final SortedSet<NodeId> rivals = new TreeSet<>();
 
+    /** Until the first observation, this pod is not terminating, and claims neither complete nor empty storage. */
     private PodObservation own =
             new PodObservation(WantedSize.unreadable("the node is starting"), false, false, false, 0);
+
     private PodStatus.Stage stage = PodStatus.Stage.RUNNING;
 
     /** The number of the current poll, which its answers repeat. */
@@ -80,7 +82,7 @@ public final class SizeFollower {
     public static Message.PodPoll answerOfBystander(Message.PodPoll question, boolean hasRing) {
         return new Message.PodPoll(
                 question.round(),
-                true,
+                /* isAnswer= */ true,
                 new PodStatus(PodStatus.UNKNOWN_SIZE, PodStatus.Stage.RUNNING, hasRing, hasRing, Long.MAX_VALUE, 0));
     }
 
@@ -117,7 +119,7 @@ public final class SizeFollower {
             for (NodeId node : cluster.descriptors().keySet()) {
                 if (!node.equals(self) && !cluster.isDown(node) && !cluster.isOlder(node)) {
                     awaited.add(node);
-                    out.send(node, new Message.PodPoll(round, false, statusFor(node, cluster)));
+                    out.send(node, new Message.PodPoll(round, /* isAnswer= */ false, statusFor(node, cluster)));
                 }
             }
         }
@@ -131,7 +133,7 @@ public final class SizeFollower {
             if (poll.sender().stage() == PodStatus.Stage.WAITING && PodSet.ORDER.compare(from, self) > 0) {
                 rivals.add(from);
             }
-            out.send(from, new Message.PodPoll(poll.round(), true, statusFor(from, cluster)));
+            out.send(from, new Message.PodPoll(poll.round(), /* isAnswer= */ true, statusFor(from, cluster)));
         } else if (poll.round() == round && awaited.remove(from)) {
             answers.put(from, poll.sender());
             if (awaited.isEmpty()) {
@@ -178,6 +180,8 @@ public final class SizeFollower {
     }
 
     private PodStatus statusFor(NodeId receiver, KnownCluster cluster) {
+        // An older receiver could not decode a wanted N, so it gets 0 (none), and the rest of the status still reaches
+        // it.
         boolean isUnderstood = cluster.descriptors().get(receiver) instanceof MemberDescriptor descriptor
                 && descriptor.wireFormat() >= Formats.FOLLOWED_REPLICAS;
         return new PodStatus(

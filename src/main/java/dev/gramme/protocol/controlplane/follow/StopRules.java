@@ -67,6 +67,8 @@ final class StopRules {
                 || topology.requiredMembers().stream().anyMatch(cluster::isDown)) {
             return false;
         }
+        // This node may have completed the change before others: a member has not settled the ring yet, or a node that
+        // has left is still handing off its data.
         return topology.target() != null
                 || cluster.descriptors().values().stream()
                         .filter(node -> !cluster.isDown(node.id()))
@@ -149,6 +151,7 @@ final class StopRules {
                     ? Optional.empty()
                     : Rejection.of(owner + ", another owner of its partitions, is down");
         }
+        // The owner is up, but its version answers no polls, so nothing more can be learned by waiting.
         if (answer == null) {
             return Optional.empty();
         }

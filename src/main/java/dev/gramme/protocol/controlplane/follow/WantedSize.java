@@ -14,16 +14,16 @@ import dev.gramme.protocol.message.cluster.PodStatus;
 public record WantedSize(int pods, String failure, boolean isDenied) {
     public static WantedSize of(int pods) {
         return pods >= 0 && pods <= Ring.MAX_MEMBERS
-                ? new WantedSize(pods, "", false)
+                ? new WantedSize(pods, "", /* isDenied= */ false)
                 : unreadable("it is " + pods + ", but must be 0 to " + Ring.MAX_MEMBERS);
     }
 
     public static WantedSize unreadable(String failure) {
-        return new WantedSize(PodStatus.UNKNOWN_SIZE, failure, false);
+        return new WantedSize(PodStatus.UNKNOWN_SIZE, failure, /* isDenied= */ false);
     }
 
     public static WantedSize denied(String failure) {
-        return new WantedSize(PodStatus.UNKNOWN_SIZE, failure, true);
+        return new WantedSize(PodStatus.UNKNOWN_SIZE, failure, /* isDenied= */ true);
     }
 
     public boolean isKnown() {

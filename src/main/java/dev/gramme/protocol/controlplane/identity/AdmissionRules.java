@@ -30,6 +30,7 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
 
     /** Returns why the sender is refused, in words that suit both sides; empty if it is accepted. */
     Optional<Rejection> rejection(MemberDescriptor sender, IdentityReport theirs, Supplier<List<Witness>> witnesses) {
+        // A node without a ring (version 0) has no history that could contradict the other's.
         if (topology.settled().version() == 0 || theirs.ringVersion() == 0 || hasFoundedByMistake(theirs)) {
             return Optional.empty();
         }
@@ -81,12 +82,16 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
      */
     private boolean hasFoundedByMistake(IdentityReport theirs) {
         Ring ring = topology.settled();
+        // These are the rings that a node makes by itself from an empty disk: alone, or from its list of members, in
+        // which case it has no cluster id yet.
         boolean isProvisional =
                 ring.isOfLoneFounder() || (ring.version() == 1 && identity.id() == 0 && !identity.predatesIds());
         if (!isProvisional || theirs.ringVersion() == 1 || !theirs.has(Fact.LISTS_RECEIVER)) {
             return false;
         }
         boolean isSameCluster = identity.id() == theirs.clusterId();
+        // An empty node has no data to lose, so it needs less: nothing if it is alone, and otherwise a sender whose own
+        // ring's members back it.
         return ((isFirstBoot || isSameCluster) && theirs.has(Fact.KNEW_RECEIVER))
                 || (isEmpty && (ring.isOfLoneFounder() || theirs.has(Fact.BACKED)));
     }

@@ -37,7 +37,10 @@ public final class ClusterIdAgreement {
     private final MembershipEffects out;
     private final long startedNanos;
 
-    /** The members without an id, with the hash of the ring that they had when they said so. */
+    /**
+     * The members without an id, with the hash of the ring that they had when they said so. Only an answer for the
+     * present ring counts.
+     */
     private final SortedMap<NodeId, Long> withoutId = new TreeMap<>();
 
     private long nextQuestionNanos;
@@ -52,7 +55,10 @@ public final class ClusterIdAgreement {
         this.nextQuestionNanos = nowNanos;
     }
 
-    /** The id that other nodes may hear of; 0 if there is none, or if this node has drawn it but not stored it. */
+    /**
+     * The id that other nodes may hear of; 0 if there is none, or if this node has drawn it but not stored it. After a
+     * crash it would draw another one, and the members that had the first would refuse it.
+     */
     long announced() {
         long id = ring.identity().id();
         return id == drawn && id != ring.storedClusterId() ? 0 : id;
@@ -68,6 +74,7 @@ public final class ClusterIdAgreement {
         if (theirs.has(Fact.PREDATES_IDS)) {
             ring.setIdentity(ring.identity().predatingIds());
         }
+        // Only members have a say in the id. A node that had no ring takes it from whoever has sent it the ring.
         if (before.version() > 0 && !topology.members().contains(from)) {
             return;
         }
@@ -78,6 +85,7 @@ public final class ClusterIdAgreement {
         if (theirs.clusterId() == 0) {
             withoutId.put(from, theirs.ringHash());
         } else if (isFinal && (ring.identity().id() == 0 || before.isOfLoneFounder())) {
+            // If this node was a lone founder until now, the id that it drew alone gives way to that of its cluster.
             ring.setIdentity(ring.identity().withId(theirs.clusterId()));
         }
     }
@@ -103,6 +111,7 @@ public final class ClusterIdAgreement {
         }
     }
 
+    /** Whether all members can be asked now: the ring is not changing, and each is up and runs a version with ids. */
     private boolean canAgree(Ring settled) {
         return ring.newestTopology().target() == null
                 && settled.memberIds().stream()

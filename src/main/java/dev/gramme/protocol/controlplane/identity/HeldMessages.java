@@ -24,7 +24,10 @@ public final class HeldMessages {
     private final Deque<Held> held = new ArrayDeque<>();
     private long bytes;
 
-    /** Whether a message needs no holding. Gossip has its own checks, and reports are only shown to operators. */
+    /**
+     * Whether a message needs no holding. The view has a boot id other than 0 only for admitted nodes. Gossip has its
+     * own checks, and reports are only shown to operators.
+     */
     public static boolean passes(NodeId from, Message message, ClusterView view) {
         return view.bootId(from) != 0
                 || message instanceof Message.WithGossip

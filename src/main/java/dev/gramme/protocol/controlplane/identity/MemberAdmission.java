@@ -29,15 +29,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handshake by which two nodes accept each other's {@link IdentityReport} before either merges an exchange.
+ * The handshake by which two nodes accept each other's {@link IdentityReport} before either merges a sync.
  *
  * <p>A node's first message has none, because the receiver may run an older version. The receiver answers with its
- * own, the node judges it and sends its own with the decision, and then both can decide. Every later exchange is judged
+ * own, the node judges it and sends its own with the decision, and then both can decide. Every later sync is judged
  * again. A node without a ring needs no handshake, and an older version is judged by its ring alone.
  */
 public final class MemberAdmission {
 
-    /** The reaction to an exchange. */
+    /** The reaction to a sync. */
     public enum Step {
         MERGE,
         /** Merge nothing, and send this node's identity report. */
@@ -91,6 +91,8 @@ public final class MemberAdmission {
             // first ring that it gets, so an answer would draw it into the wrong cluster.
             return Step.IGNORE;
         }
+        // This is the first message of a handshake. None is needed with a sender that has no ring, or with a process
+        // that is a member here already.
         if (theirs == null) {
             boolean isAdmitted = swim.senderKind(sender.id(), sender.bootId()) == SenderKind.MEMBER;
             return !hasRing || (isAdmitted && !isRejected(sender.bootId())) ? Step.MERGE : Step.ANSWER;
@@ -112,12 +114,15 @@ public final class MemberAdmission {
         if (!hasJudged) {
             return Step.ANSWER;
         }
+        // Both sides have judged, and one objects. Tell the sender, unless it could not read the report, or this was
+        // its own last answer: the two would otherwise reply to each other for ever.
         return isOlder || sync.answersToFollow() == 0 ? Step.IGNORE : Step.ANSWER_LAST;
     }
 
     private Optional<Rejection> rejectionOf(MemberDescriptor sender, IdentityReport theirs) {
         AdmissionRules rules = new AdmissionRules(
                 self, ring.newestTopology(), ring.identity(), storedBytes.getAsLong() == 0, ring.isFirstBoot());
+        // An operator has told this node to give up its own cluster, so a sender from another one is what it wants.
         return isJoining.getAsBoolean()
                 ? Optional.empty()
                 : rules.rejection(sender, theirs, () -> {
@@ -153,6 +158,8 @@ public final class MemberAdmission {
             return null;
         }
         Ring settled = ring.newestTopology().settled();
+        // A node that is about to give up its ring reports none, or the cluster that it joins would refuse it as
+        // foreign.
         IdentityReport own = isJoining.getAsBoolean()
                 ? new IdentityReport(0, 0, 0, EnumSet.noneOf(Fact.class), 0, "")
                 : new IdentityReport(

@@ -85,6 +85,7 @@ final class DiskEpochJournal {
     void remember(NodeId member, DiskEpoch epoch, int format) {
         DiskEpoch known = latest.of(member);
         if (!epoch.equals(DiskEpoch.NONE) && !known.covers(epoch)) {
+            // The first epoch of a boot is saved at once, because the member waits for that to resume its actor.
             change(latest.with(member, epoch, format), /* isUrgent= */ !known.isOfSameBoot(epoch));
         }
     }

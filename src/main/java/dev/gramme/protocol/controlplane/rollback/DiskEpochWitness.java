@@ -53,6 +53,13 @@ final class DiskEpochWitness {
         return heard != null && durable.accountsFor(heard.remembered()) ? durable.latestOf(bootId) : DiskEpoch.NONE;
     }
 
+    /**
+     * Whether to send the witness a message now. One that has not answered is asked often, because the node's start
+     * waits for it. Afterwards it only needs the epochs that it lacks: at once if it shares partitions with this node
+     * or the boot is new, and again if it does not confirm them.
+     *
+     * @param epoch the result of {@link #epochToTell}
+     */
     boolean isDue(DiskEpoch epoch, boolean sharesPartitions, long roundTripNanos, long nowNanos) {
         if (heard != null && (epoch.equals(DiskEpoch.NONE) || heard.remembered().equals(epoch))) {
             return false;

@@ -83,6 +83,7 @@ public final class RollbackCheck {
         return journal.durable().formatOf(member);
     }
 
+    /** Makes a new disk epoch, unless there is no other member that could remember it. */
     public void logAdvanced() {
         if (!witnesses.isEmpty()) {
             journal.logAdvanced();
@@ -95,6 +96,8 @@ public final class RollbackCheck {
             return false;
         }
         boolean isRolledBack = false;
+        // Only the member's present process counts, and only if it has addressed this very boot. A delayed message to
+        // an earlier boot may name an epoch from before those that a rollback has taken, and so hide it.
         if (swim.senderKind(from, epochs.bootId()) == SenderKind.MEMBER && epochs.receiverBootId() == bootId) {
             journal.remember(
                     from,
@@ -172,6 +175,7 @@ public final class RollbackCheck {
     }
 
     private void findWitnesses() {
+        // Without a ring, nothing shows who has left it, so all saved epochs of members are kept.
         if (topology.members().isEmpty()) {
             return;
         }

@@ -44,6 +44,8 @@ public record SavedDiskEpochs(
                 return true;
             }
         }
+        // A rollback has been found and dealt with since that epoch. Generations begin at 1, so this also accepts
+        // DiskEpoch.NONE, from a witness that remembers nothing.
         return epoch.generation() < generation();
     }
 

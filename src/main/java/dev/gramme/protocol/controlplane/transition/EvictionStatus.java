@@ -13,9 +13,11 @@ public record EvictionStatus(NodeId member, Stage stage, String waitingFor) {
         DUE,
         /** The other members are restoring its replicas. */
         COPYING,
+        /** The member is evicted, and still down. */
         AWAY,
         /** It is running, and hands off its data. */
         RETURNED,
+        /** The ring change that takes it back is in progress. */
         REJOINING
     }
 }

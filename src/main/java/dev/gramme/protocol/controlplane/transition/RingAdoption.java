@@ -158,9 +158,13 @@ public final class RingAdoption {
      * of a cluster that has grown was wiped and has started a cluster of its own again; or an old disk was put back.
      */
     private boolean hasForgottenRing(Ring theirs) {
+        // The normal case: this node is READY for that very ring, and another member has settled it first. With an
+        // assumed lock, any loss of the disk was dealt with when the node adopted the transition.
         boolean hasFinishedItsPart =
                 Objects.equals(theirs, transition.topology().target())
                         && (transition.phase() == Phase.READY || transition.isLockAssumed());
+        // An evicted member has missed the change without losing anything, so being listed as evicted proves no loss.
+        // The exception is a node that has just founded a cluster alone, which only an empty disk leads to.
         return theirs.version() > transition.settled().version()
                 && (transition.settled().isOfLoneFounder()
                         ? theirs.lists(self)

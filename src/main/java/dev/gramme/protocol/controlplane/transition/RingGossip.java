@@ -65,6 +65,7 @@ public final class RingGossip {
                 proposal == null ? null : proposal.id(),
                 durable.phase(),
                 gained,
+                // The disk may still have the previous proposal, for which more partitions were received.
                 Math.min(durable.received().cardinality(), gained),
                 transferProgress.bytes(),
                 transferProgress.bytesPerSecond());

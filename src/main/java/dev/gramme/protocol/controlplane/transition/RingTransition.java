@@ -184,6 +184,8 @@ public final class RingTransition {
     /** Takes all steps that are possible now. */
     public void advance(SortedMap<NodeId, TransitionProgress> progressOfAll) {
         Proposal current = proposal;
+        // A node that the proposal does not need goes through no phases. It adopts the new ring once a member has
+        // settled it.
         while (current != null
                 && !current.isWithdrawal()
                 && topology.requiredMembers().contains(self)) {

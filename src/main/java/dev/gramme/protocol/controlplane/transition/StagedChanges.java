@@ -94,6 +94,7 @@ public final class StagedChanges {
 
     private static boolean isDone(StagedChange change, Ring ring) {
         return switch (change.kind()) {
+            // Only nodes that the ring lists get here.
             case JOIN -> true;
             case EVICT -> ring.isEvicted(change.node());
             case ZONE ->

@@ -48,6 +48,7 @@ public final class TransitionBlockers {
                 .filter(node -> reached(progressOfAll.get(node), proposal) == leastReached)
                 .toList();
         for (NodeId node : slowest) {
+            // If all others have gone on, even a proposer that waits on purpose is named, or nothing would be.
             if (slowest.size() == 1 || !waitsOnPurpose(node, proposal, progressOfAll.get(node), liveness.get(node))) {
                 lines.add(line(node, target.version(), leastReached, progressOfAll.get(node), liveness.get(node))
                         + wayOut(node, topology, liveness));

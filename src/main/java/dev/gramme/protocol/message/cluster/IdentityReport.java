@@ -24,11 +24,17 @@ public record IdentityReport(
         MEMBER,
         /** The sender has founded its cluster alone, and still has the first ring. */
         LONE_FOUNDER,
-        /** Since its start, the sender has been admitted by most members of its ring, or has heard from all of them. */
+        /**
+         * Since its start, the sender has been admitted by most members of its ring, or has heard from all of them. So
+         * it is not alone on a leftover volume, and its word is enough for a ring change that the receiver has missed.
+         */
         BACKED,
         /** The receiver is a member of the sender's ring. */
         LISTS_RECEIVER,
-        /** Since its start, the sender has admitted a process with the receiver's node id. */
+        /**
+         * Since its start, the sender has admitted a process with the receiver's node id. So it was running with the
+         * receiver, which a node on a leftover volume can't have been.
+         */
         KNEW_RECEIVER
     }
 
