@@ -190,11 +190,13 @@ final class MetadataSync {
                 answers = needsMorePages ? Math.max(answers, 2) : answers;
             }
         }
-        if (theirKeys != null && !isOfAnotherRing(from, gossip) && !isBehind(from)) {
+        boolean takesKeys = theirKeys != null && !isOfAnotherRing(from, gossip) && !isBehind(from);
+        if (theirKeys != null && takesKeys) {
             accessKeys.merge(theirKeys, effects);
         }
-        // The keys travel with every page of the catalogue, so a page without keys says that the sender has none.
-        if (page != null && !isOfAnotherRing(from, gossip)) {
+        // The keys travel with every page of the catalogue, so a page without keys says that the sender has none. A
+        // sender whose keys were ignored does not count, or a wiped node could take the cluster for an open one.
+        if (page != null && !isOfAnotherRing(from, gossip) && (theirKeys == null || takesKeys)) {
             accessKeysFrom.add(from);
         }
         noteIfSameBucketsAndKeys(from, gossip);
