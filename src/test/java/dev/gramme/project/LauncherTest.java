@@ -223,6 +223,26 @@ class LauncherTest {
         assertThat(temporary.resolve("maven-calls")).doesNotExist();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "--survivors, Usage: ./gramme mutate",
+        "--fast One, is not expected",
+        "One --millis, needs a number",
+        "One Missing, src/main/java has no package or class 'Missing'",
+        "--tests One One, src/test/java has no package or class 'One'"
+    })
+    void mutation_testing_refuses_bad_arguments_before_it_downloads(String arguments, String message) throws Exception {
+        Files.createDirectories(checkout.resolve("src/test/java/dev/gramme"));
+        Files.createDirectories(checkout.resolve("src/main/java/dev/gramme"));
+        write("src/main/java/dev/gramme/One.java", "class One {}");
+
+        Run run = gramme(("mutate " + arguments).split(" "));
+
+        assertEquals(4, run.status);
+        assertThat(run.errors).contains(message);
+        assertThat(temporary.resolve("maven-calls")).doesNotExist();
+    }
+
     @Test
     void a_native_binary_is_run_while_it_is_newer_than_the_sources() throws Exception {
         script(checkout.resolve("target/gramme-runner"), "echo native \"$*\"");
