@@ -87,11 +87,10 @@ public final class PartitionCleanup {
         boolean isStart = topology == null;
         topology = next;
         handoffBeforeDrop.reset();
-        toDrop.clear();
         boolean hasRejoined = transferStore.incompletePartitions().hasRejoined();
         for (int p : loopPartitions.among(next.settled().partitions())) {
             boolean isOwned = next.settled().owns(self, p);
-            boolean isGainedEmpty = !isOwned && next.owns(self, p) && !transferStore.holds(p);
+            boolean isGainedEmpty = next.owns(self, p) && !transferStore.holds(p);
             // An evicted member may have missed the end of the change that filled the partition, and then can't tell
             // whether the owners have all that it holds. So it does not rely on that.
             filledByOwners.set(
