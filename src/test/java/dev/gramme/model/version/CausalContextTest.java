@@ -1,5 +1,6 @@
 package dev.gramme.model.version;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -75,13 +76,21 @@ class CausalContextTest {
             assertEquals(seenByA.equals(seenByB), a.equals(b), a + " and " + b);
             assertEquals(union(seenByA, seenByB), seen(a.join(b)), a + " and " + b);
             assertEquals(union(seenByA, Set.of(dot)), seen(a.withDot(dot)), a + " and " + dot);
+            assertEquals(seenByA.isEmpty(), a.isEmpty(), a.toString());
+            assertEquals(highest(seenByA, dot.actor()), a.counterOf(dot.actor()), a + " and " + dot);
             assertTrue(a.covers(a.vector()) && a.vector().ranges().isEmpty());
+            assertEquals(a.covers(dot), a.equals(a.withDot(dot)), a + " and " + dot);
             Set<Dot> others = new TreeSet<>(seenByA);
             others.removeAll(List.of(dot, new Dot(dot.actor(), 1)));
             assertEquals(others, seen(a.withoutDots(List.of(dot, new Dot(dot.actor(), 1)))), a + " without " + dot);
             seenByA.removeIf(each -> each.actor() == dot.actor() && each.counter() >= dot.counter());
             assertEquals(seenByA, seen(a.truncatedBefore(dot)), a + " before " + dot);
         }
+    }
+
+    @Test
+    void the_same_counter_of_another_actor_is_another_context() {
+        assertThat(CausalContext.of(new Dot(1, 5))).isNotEqualTo(CausalContext.of(new Dot(2, 5)));
     }
 
     private static Set<Dot> seen(CausalContext context) {
@@ -95,6 +104,14 @@ class CausalContextTest {
             }
         }
         return seen;
+    }
+
+    private static long highest(Set<Dot> dots, long actor) {
+        return dots.stream()
+                .filter(dot -> dot.actor() == actor)
+                .mapToLong(Dot::counter)
+                .max()
+                .orElse(0);
     }
 
     private static Set<Dot> union(Set<Dot> some, Set<Dot> others) {

@@ -1,5 +1,6 @@
 package dev.gramme.model.version;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -7,7 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VersionSetTest {
     private static final long A = 0xa;
@@ -157,6 +163,104 @@ class VersionSetTest {
             assertTrue(answer.covers(new Dot(A, counter)), answer.toString());
         }
         assertFalse(answer.covers(new Dot(A, 1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_shortened_context_replaces_no_write_between_its_dots(boolean hasArrived) {
+        Version between = version(B, 3);
+        VersionSet elsewhere = new VersionSet(CausalContext.EMPTY.withDot(between.dot()), List.of(between));
+        CausalContext seen = CausalContext.EMPTY.withDots(
+                IntStream.rangeClosed(1, 40).mapToObj(i -> new Dot(B, 2L * i)).toList());
+        VersionSet before = hasArrived ? first.merge(elsewhere) : first;
+        Version own = version(A, 5).withContiguity(seen, before.context());
+        VersionSet state = before.put(seen, own);
+
+        VersionSet next = state.put(own.writerContext(seen, state), version(A, 6));
+
+        assertThat(dots(next.merge(elsewhere))).containsExactly(new Dot(A, 1), new Dot(A, 6), between.dot());
+    }
+
+    @Test
+    void a_merge_remembers_the_replaced_writes_of_both_states_so_that_no_retry_returns() {
+        Version write = withKey(version(A, 2));
+        VersionSet holder = first.put(first.context(), write);
+        VersionSet aware = holder.put(holder.context(), version(B, 3));
+        VersionSet unaware = VersionSet.EMPTY.put(holder.context(), version(B, 3));
+        VersionSet retry = VersionSet.EMPTY.put(CausalContext.EMPTY, withKey(version(C, 1)));
+
+        assertThat(List.of(aware.merge(unaware), unaware.merge(aware)))
+                .map(merged -> dots(merged.merge(retry).resolve(ConflictPolicy.SIBLINGS)))
+                .containsOnly(List.of(new Dot(B, 3)));
+    }
+
+    @Test
+    void a_version_that_one_replica_has_dropped_does_not_return_from_another_with_the_same_context() {
+        VersionSet both = first.put(CausalContext.EMPTY, version(B, 2));
+        VersionSet latest = both.applyPolicy(ConflictPolicy.LAST_WRITE_WINS);
+
+        assertThat(dots(latest.merge(both))).containsExactly(new Dot(B, 2));
+        assertThat(dots(both.merge(latest))).containsExactly(new Dot(B, 2));
+    }
+
+    @Test
+    void a_version_from_a_clock_far_ahead_does_not_let_the_retry_of_a_recent_write_return() {
+        VersionSet holder = first.put(first.context(), withKey(version(A, 2)));
+        VersionSet recent = holder.put(holder.context(), version(A, 3));
+        Version ahead =
+                withKey(version(B, 1), "ahead").withTime(HybridLogicalClock.firstOf(9 * RetryWindow.DAY_MILLIS));
+        VersionSet aheadHolder = recent.put(recent.context(), ahead);
+
+        VersionSet state = aheadHolder.put(aheadHolder.context(), version(B, 2)).rememberingRecent(recent, 1_000);
+
+        VersionSet retried = state.put(CausalContext.EMPTY, withKey(version(C, 1)));
+        assertThat(dots(retried.resolve(ConflictPolicy.SIBLINGS))).containsExactly(new Dot(B, 2));
+    }
+
+    @Test
+    void a_write_without_an_idempotency_key_is_no_retry_of_another() {
+        assertThat(first.find(Bytes.EMPTY)).isNull();
+        assertThat(first.isKeyReused(version(B, 2).content())).isFalse();
+    }
+
+    @Test
+    void a_renewal_does_not_make_a_permanent_value_expire() {
+        assertThat(dots(first.renewed(20, 10).unexpired(30))).containsExactly(new Dot(A, 1));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 2", "2, 1"})
+    void the_latest_value_is_chosen_by_time_whichever_actor_wrote_it(int timeOfA, int timeOfB) {
+        VersionSet state = VersionSet.EMPTY
+                .put(CausalContext.EMPTY, version(A, timeOfA))
+                .put(CausalContext.EMPTY, version(B, timeOfB));
+
+        assertThat(state.latestValue())
+                .extracting(value -> value.content().value().text())
+                .isEqualTo("v2");
+    }
+
+    @Test
+    void a_value_of_a_strong_key_does_not_outlive_a_quarantine_as_a_plain_write() {
+        VersionSet strong = Register.proposed(new Ballot(1, 1, 1), version(A, 1), Bytes.EMPTY, null, Bytes.EMPTY);
+
+        assertThat(strong.restrictedTo(dot -> true).isEmpty()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void no_conflict_policy_takes_a_promise_from_a_key(ConflictPolicy policy) {
+        VersionSet promised = Register.promising(first.put(CausalContext.EMPTY, version(B, 2)), new Ballot(1, 1, 1));
+
+        assertThat(promised.applyPolicy(policy)).isEqualTo(promised);
+    }
+
+    private static Version withKey(Version version) {
+        return withKey(version, "key");
+    }
+
+    private static Version withKey(Version version, String key) {
+        return new Version(version.dot(), version.time(), version.content().withIdempotencyKey(Bytes.utf8(key)));
     }
 
     private CausalContext contextAfterPut(CausalContext seen, Dot dot) {

@@ -37,7 +37,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -46,7 +45,6 @@ import org.junit.jupiter.api.Timeout;
  * owners.
  */
 @Timeout(1_200)
-@Tag("slow")
 class IncompleteOwnersTest {
     private static final Key KEY = Key.of("b", "k");
 

@@ -223,8 +223,117 @@ class PurgeRefusalsTest {
                 .hasExactlyElementsOfTypes(Mutation.DropHint.class, Mutation.PromiseFence.class);
     }
 
+    /** A joining node would take the answer for the owners' fence, and accept values that were deleted and purged. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void only_an_owner_tells_the_fence_of_the_last_purge_even_if_it_has_lost_data(boolean isOwner) {
+        promise();
+        commit();
+        member = start(isOwner ? OWNER : nonOwner());
+        cause(Obstacle.LOSS);
+
+        member.purge.handle(LEADER, new PurgeRequest.Ask(1, P, FOUR_MEMBERS.hash(), List.of()), member.event());
+
+        PurgeReply.Keys reply = (PurgeReply.Keys) store.sent.getLast();
+        assertThat(reply.status()).isEqualTo(isOwner ? ReplicaStatus.OK : ReplicaStatus.NOT_OWNER);
+        assertThat(reply.purgedFence()).isEqualTo(isOwner ? FENCE : PurgeFence.NONE);
+    }
+
+    @Test
+    void a_node_that_is_no_member_leads_no_purge() {
+        promise();
+
+        member.purge.handle(
+                new NodeId("e"), new PurgeRequest.Commit(1, P, FOUR_MEMBERS.hash(), FENCE, KEYS), member.event());
+
+        assertThat(member.fences.purgedFence(P)).isEqualTo(PurgeFence.NONE);
+    }
+
+    @Test
+    void a_request_for_a_promise_reveals_a_missed_purge_whose_deleted_values_this_node_may_hold() {
+        confirm();
+        cause(Obstacle.MISSED_PURGE);
+
+        raise();
+
+        assertThat(member.fences.missedPurges()).isOne();
+    }
+
+    @Test
+    void requests_that_begin_while_a_promise_waits_carry_its_fence() {
+        confirm();
+        cause(Obstacle.HINT);
+
+        raise();
+
+        assertThat(member.fences.fence(P)).isEqualTo(FENCE);
+    }
+
+    @Test
+    void a_member_with_nothing_but_hints_keeps_them_if_two_owners_have_missed_the_purge() {
+        store.keepsHints = true;
+        member = start(nonOwner());
+        member.knowledge.put(OWNER, PurgeReply.Knowledge.MISSED);
+        member.knowledge.put(LEADER, PurgeReply.Knowledge.MISSED);
+
+        member.hearsOfPurge(FENCE);
+
+        assertThat(store.records.getLast()).hasExactlyElementsOfTypes(Mutation.PromiseFence.class);
+    }
+
+    @Test
+    void an_owner_that_has_kept_its_data_once_is_still_a_witness_of_earlier_and_later_purges() {
+        store.promised = PurgeFence.of(5);
+        store.holds = true;
+        member = start(OWNER);
+        member.knowledge.put(LEADER, PurgeReply.Knowledge.MISSED);
+        member.hearsOfPurge(PurgeFence.of(7));
+        member.lastWriteFinished(true);
+        promise();
+
+        assertThat(testimony(PurgeFence.of(5))).isEqualTo(PurgeReply.Knowledge.PROMISED);
+        assertThat(testimony(PurgeFence.of(7))).isEqualTo(PurgeReply.Knowledge.MISSED);
+        assertThat(testimony(FENCE)).isEqualTo(PurgeReply.Knowledge.PROMISED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_promise_bars_older_backups_unless_no_client_wrote_the_purged_keys(boolean isInternal) {
+        confirm();
+
+        member.purge.handle(
+                LEADER,
+                new PurgeRequest.Raise(1, P, FOUR_MEMBERS.hash(), FENCE, lastPurge, bootId, isInternal),
+                member.event());
+
+        assertThat(member.fences.restoreFence(P)).isEqualTo(isInternal ? PurgeFence.NONE : FENCE);
+    }
+
+    @Test
+    void a_purge_that_this_node_has_promised_is_not_missed_and_quarantines_nothing() {
+        promise();
+
+        member.fences.observe(P, PurgeFence.NONE, FENCE);
+
+        assertThat(member.fences.missedPurges()).isZero();
+    }
+
+    @Test
+    void a_late_message_does_not_lower_the_fence_of_a_node_that_is_no_owner() {
+        member = start(nonOwner());
+
+        member.fences.observe(P, FENCE, PurgeFence.NONE);
+        member.fences.observe(P, PurgeFence.of(5), PurgeFence.NONE);
+
+        assertThat(member.fences.fence(P)).isEqualTo(FENCE);
+    }
+
     private PurgeReply.Knowledge testimony() {
-        member.purge.handle(LEADER, new PurgeRequest.Inquiry(2, P, FENCE), member.event());
+        return testimony(FENCE);
+    }
+
+    private PurgeReply.Knowledge testimony(PurgeFence fence) {
+        member.purge.handle(LEADER, new PurgeRequest.Inquiry(2, P, fence), member.event());
         return ((PurgeReply.Testimony) store.sent.getLast()).knowledge();
     }
 

@@ -23,6 +23,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -135,6 +136,64 @@ class PurgeRoundTest {
         List.of(B, C).forEach(owner -> round.replied(owner, promise(round)));
 
         assertEquals(PurgeRound.Step.OWNERS_PROMISING, round.step());
+    }
+
+    @Test
+    void a_promise_that_arrives_before_the_keys_are_confirmed_counts_for_nothing() {
+        PurgeRound round = round(RING);
+
+        OWNERS.forEach(owner -> round.replied(owner, promise(round)));
+
+        assertEquals(PurgeRound.Step.CONFIRMING, round.step());
+    }
+
+    @Test
+    void a_purge_of_a_clients_keys_is_not_called_internal_so_that_older_backups_are_refused() {
+        PurgeRound round = round(RING);
+
+        OWNERS.forEach(owner -> round.replied(owner, confirming(List.of(0))));
+
+        assertThat(requestsOf(round)).extracting("isInternal").containsOnly(false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 120_000})
+    void a_round_that_follows_another_takes_a_fence_that_is_later_than_its_tombstones(long writtenMillis) {
+        PurgeFence previous = PurgeFence.NONE.next(60_000, 0);
+        PurgeRound round = new PurgeRound(
+                1,
+                P,
+                Views.of(RING, new TreeMap<>()),
+                List.of(new KeyDigest(KEY, 3)),
+                writtenMillis,
+                false,
+                previous,
+                previous);
+
+        OWNERS.forEach(owner -> round.replied(owner, confirming(List.of(0))));
+
+        assertThat(round.fence().isNewerThan(previous)).isTrue();
+        assertThat(round.fence().millis()).isGreaterThan(writtenMillis);
+    }
+
+    @Test
+    void two_rounds_above_the_same_fence_do_not_share_their_promises() {
+        PurgeFence highest = PurgeFence.NONE.next(60_000, 0);
+        List<PurgeRound> rounds = Stream.of(1, 2)
+                .map(id -> new PurgeRound(
+                        id,
+                        P,
+                        Views.of(RING, new TreeMap<>()),
+                        List.of(new KeyDigest(KEY, 3)),
+                        0,
+                        false,
+                        highest,
+                        null))
+                .toList();
+
+        rounds.forEach(round -> OWNERS.forEach(owner -> round.replied(owner, confirming(List.of(0)))));
+
+        assertThat(rounds).map(PurgeRound::fence).doesNotHaveDuplicates();
     }
 
     private static PurgeReply confirming(List<Integer> keys) {

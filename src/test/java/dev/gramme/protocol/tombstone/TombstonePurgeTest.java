@@ -39,7 +39,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tombstones are purged when all members have promised, and the deleted values do not return. */
-@Tag("slow")
 class TombstonePurgeTest {
     private static final int AGE_MILLIS = 20_000;
     private static final Key KEY = Key.of("b", "k");
@@ -90,6 +89,7 @@ class TombstonePurgeTest {
     }
 
     @Test
+    @Tag("slow")
     void one_pass_purges_all_tombstones_of_a_partition_however_many() {
         MiniCluster alone = new MiniCluster(
                 1,
@@ -109,6 +109,7 @@ class TombstonePurgeTest {
     }
 
     @Test
+    @Tag("slow")
     void many_rounds_do_not_take_the_fence_ahead_of_the_clock() {
         int keys = tombstonesForRounds(8);
         long writtenMillis = nodes.wallMillis();
@@ -121,6 +122,7 @@ class TombstonePurgeTest {
     }
 
     @Test
+    @Tag("slow")
     void a_pass_that_falls_behind_no_longer_waits_for_its_budget() {
         Gates gates = new Gates();
         nodes.control = node -> gates;
@@ -151,6 +153,7 @@ class TombstonePurgeTest {
     }
 
     @Test
+    @Tag("slow")
     void purges_wait_for_a_budget_of_their_own() {
         Gates gates = new Gates();
         nodes.control = node -> gates;

@@ -18,6 +18,7 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.changes.Page;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -26,6 +27,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.SettableFences;
 import dev.gramme.protocol.core.StateComparison;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
@@ -43,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A full disk refuses the record that drops a partition, while the ring may change. */
+/** A node drops a partition that it does not own, while its disk may be full and the ring may change. */
 class PartitionCleanupTest {
     private static final NodeId SELF = new NodeId("n1");
     private static final NodeId OTHER = new NodeId("n2");
@@ -175,6 +177,58 @@ class PartitionCleanupTest {
         assertEquals(isEvicted, disk.holds);
     }
 
+    @Test
+    void a_node_that_knows_no_ring_drops_nothing() {
+        cleanup.topologyChanged(Topologies.settled(Ring.empty(1, 1)));
+
+        pass(1);
+
+        assertTrue(disk.holds);
+    }
+
+    @Test
+    void an_owner_that_is_removed_by_force_hands_off_a_partition_that_it_once_gained_empty() {
+        disk.holds = false;
+        beginRingChange(SELF);
+        cleanup.topologyChanged(Topologies.of(++epoch, ring(3, SELF), null, null, false, new BitSet()));
+        disk.holds = true;
+        disk.losses.markIncomplete(PARTITION);
+
+        settleRing(4);
+        pass(1);
+
+        assertTrue(disk.holds);
+    }
+
+    @Test
+    void a_finished_handoff_starts_again_after_a_ring_change_because_new_owners_may_lack_the_data() {
+        disk.losses.markIncomplete(PARTITION);
+        disk.isWritable = true;
+        settleRing(2);
+        pass(1);
+        disk.isWritable = false;
+
+        settleRing(3);
+        pass(1);
+
+        assertTrue(disk.holds);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "9, true"})
+    void a_finished_handoff_starts_again_after_a_promise_that_may_have_cost_its_hints(long promised, boolean isKept) {
+        disk.losses.markIncomplete(PARTITION);
+        disk.isWritable = true;
+        settleRing(2);
+        pass(1);
+        SettableFences fences = new SettableFences();
+        fences.promised = PurgeFence.of(promised);
+
+        cleanup.tick(new EventContext(fences.cluster(CLUSTER.view()), now(), disk));
+
+        assertEquals(isKept, disk.holds);
+    }
+
     private void settleRing(long version) {
         cleanup.topologyChanged(Topologies.of(++epoch, ring(version, OTHER), null, null, false, new BitSet()));
     }
@@ -226,6 +280,7 @@ class PartitionCleanupTest {
         final WriteWaiters writeWaiters = new WriteWaiters();
         final InMemoryIncompletePartitions losses = new InMemoryIncompletePartitions();
         boolean holds = true;
+        boolean isWritable;
         int drops;
         int actorRenewals;
         long writeIds;
@@ -275,12 +330,12 @@ class PartitionCleanupTest {
 
         @Override
         public boolean isWritable() {
-            return false;
+            return isWritable;
         }
 
         @Override
         public Page page(int partition, Key after, Key until, int maxBytes) {
-            throw unexpected();
+            return new Page(List.of(), true);
         }
 
         @Override
@@ -300,7 +355,7 @@ class PartitionCleanupTest {
 
         @Override
         public boolean storeHints(List<Message.KeyState> entries, PurgeFence fence, EventContext event) {
-            throw unexpected();
+            return true;
         }
 
         @Override

@@ -16,6 +16,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -112,5 +113,30 @@ class AbsenceCheckTest {
 
         assertThat(count(Message.AbsenceRequest.class)).isZero();
         assertThat(count(Message.ReplicaGet.class)).isPositive();
+    }
+
+    @Test
+    void a_write_with_a_reused_dot_is_kept_if_only_the_asked_owner_has_it() {
+        cluster.lost = flight -> flight.message() instanceof Message.ReplicaPut;
+        cluster.send(owners.getFirst(), cluster.command(key, CausalContext.EMPTY, "new"));
+        Dot reused = cluster.held(owners.getFirst(), key).siblings().getFirst().dot();
+        cluster.lost = flight -> false;
+
+        restore(owners.getFirst(), List.of(backedUp(key, new Dot(reused.actor(), reused.counter() + 5))));
+
+        assertThat(MiniCluster.texts(cluster.held(owners.getFirst(), key))).containsExactly("new");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void only_a_complete_owner_vouches_that_a_key_is_new(boolean isOwner) {
+        NodeId asked = isOwner ? owners.getLast() : cluster.nonOwner(key);
+        int partition = cluster.ring.partitionOf(key);
+        cluster.disks.get(owners.getLast()).losses.markIncomplete(partition);
+        cluster.lost = flight -> sent.add(flight.message());
+
+        cluster.deliver(owners.getFirst(), asked, new Message.AbsenceRequest(7, partition, List.of(key)));
+
+        assertThat(sent).contains(new Message.ReplicaPutReply(7, ReplicaStatus.MAY_HAVE_KEYS));
     }
 }

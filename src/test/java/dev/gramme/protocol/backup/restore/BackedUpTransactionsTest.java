@@ -16,6 +16,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.transaction.TransactionRecord;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -84,5 +85,24 @@ class BackedUpTransactionsTest {
         assertThat(plan.completions(0, 1)).isEmpty();
         assertThat(plan.route(List.of(DECIDED), 1)).hasSize(1);
         assertThat(plan.notes()).singleElement().asString().contains("--skip '#transactions'");
+    }
+
+    @Test
+    void a_key_that_the_transaction_completes_is_sent_once_and_without_its_earlier_value() {
+        RestorePlan plan = plan(state(ANN, 1, 100, PAID), true);
+        Message.KeyState unpaid = state(BOB, 9, 50, Content.value(Bytes.utf8("unpaid"), "text/plain"));
+
+        assertThat(plan.route(List.of(unpaid), 8)).isEmpty();
+        assertThat(IntStream.range(0, 8).boxed().flatMap(partition -> plan.completions(partition, 8).stream()))
+                .map(Message.KeyState::key)
+                .containsExactly(BOB);
+    }
+
+    @Test
+    void a_retry_gets_no_outcome_of_a_transaction_whose_records_are_skipped() {
+        RestorePlan plan = plan(state(ANN, 1, 100, PAID), true, "bank", Catalogue.TRANSACTIONS);
+
+        assertThat(plan.route(List.of(DECIDED), 1)).isEmpty();
+        assertThat(plan.hasTransactions()).isFalse();
     }
 }

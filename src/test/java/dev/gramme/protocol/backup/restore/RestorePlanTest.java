@@ -27,6 +27,7 @@ import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A restore finds the place for each record, or names what does not fit. */
@@ -69,8 +70,19 @@ class RestorePlanTest {
                 contents, new KnownBuckets(cluster, withValues::contains, unlistable), skipped, returnsDeleted);
     }
 
+    private RestorePlan planOf(String name, boolean isTable, @Nullable String newName) {
+        BackupContents contents = new BackupContents(manifest);
+        records.forEach(contents::add);
+        KnownBuckets target = new KnownBuckets(cluster, withValues::contains, unlistable);
+        return new RestorePlan(contents, target, new Selection(name, isTable, newName, 1_000), returnsDeleted);
+    }
+
     private List<String> destinations() {
-        return plan().route(records, 8).stream()
+        return destinations(plan());
+    }
+
+    private List<String> destinations(RestorePlan plan) {
+        return plan.route(records, 8).stream()
                 .map(record -> record.key().bucket())
                 .distinct()
                 .toList();
@@ -243,5 +255,95 @@ class RestorePlanTest {
         backUp(Key.of("b", "plain"), PLAIN);
 
         assertThat(plan().route(records, 8)).extracting(Message.KeyState::state).containsExactly(PLAIN, PLAIN);
+    }
+
+    @Test
+    void the_restore_of_one_bucket_or_table_brings_nothing_back_into_others() {
+        backUp(bucket("accounts", STRONG));
+        backUp(bucket("profiles", MERGE));
+        backUp(ORDERS);
+
+        assertThat(destinations(planOf("accounts", false, null))).containsExactly("accounts");
+        assertThat(destinations(planOf("orders", true, null))).containsExactly(ORDERS.bucket());
+    }
+
+    @Test
+    void a_copy_of_a_strong_bucket_leaves_the_original_alone_and_keeps_its_ballots() {
+        backUp(bucket("accounts", STRONG));
+
+        RestorePlan plan = planOf("accounts", false, "copy");
+
+        assertThat(plan.changes())
+                .singleElement()
+                .extracting("bucket", "policy")
+                .containsExactly("copy", STRONG);
+        assertThat(plan.route(records, 8)).containsExactly(new Message.KeyState(Key.of("copy", "k"), 0, AGREED));
+        assertThat(plan.hasStrongKeys()).isTrue();
+        assertThat(plan.movesKeys()).isTrue();
+    }
+
+    @Test
+    void a_copy_is_not_mixed_into_a_bucket_or_table_that_is_or_may_be_in_use() {
+        backUp(bucket("profiles", MERGE));
+        backUp(ORDERS);
+        cluster.addAll(List.of(bucket("configured", MERGE), table("present", 1, "id")));
+        withValues.add("written");
+        unlistable.add("unknown");
+
+        assertThat(planOf("profiles", false, "free").isNameTaken()).isFalse();
+        assertThat(planOf("profiles", false, "configured").isNameTaken()).isTrue();
+        assertThat(planOf("profiles", false, "configured").changes()).isEmpty();
+        assertThat(planOf("profiles", false, "written").isNameTaken()).isTrue();
+        assertThat(planOf("profiles", false, "unknown").differences())
+                .singleElement()
+                .asString()
+                .contains("can't be listed");
+        assertThat(planOf("orders", true, "free").isNameTaken()).isFalse();
+        assertThat(planOf("orders", true, "present").isNameTaken()).isTrue();
+    }
+
+    @Test
+    void the_restore_of_one_bucket_does_not_change_a_conflict_policy_that_its_values_rely_on() {
+        backUp(bucket("profiles", ConflictPolicy.LAST_WRITE_WINS));
+        cluster.add(bucket("profiles", MERGE));
+        withValues.add("profiles");
+
+        assertThat(planOf("profiles", false, null).differences())
+                .singleElement()
+                .asString()
+                .contains("conflict policy");
+    }
+
+    @Test
+    void the_restore_of_one_table_does_not_revive_it_after_a_delete_or_miss_it_under_the_wrong_flag() {
+        backUp(ORDERS);
+        assertThat(planOf("orders", false, null).differences())
+                .singleElement()
+                .asString()
+                .contains("Use --table");
+
+        cluster.addAll(List.of(ORDERS.with(TableDefinition.DELETED), table("orders", 2, "id")));
+        assertThat(destinations(planOf("orders", true, null))).isEmpty();
+        assertThat(planOf("orders", true, null).differences())
+                .singleElement()
+                .asString()
+                .contains("--as");
+    }
+
+    @Test
+    void the_states_of_a_strong_bucket_keep_their_ballots() {
+        backUp(bucket("accounts", STRONG));
+
+        assertThat(plan().route(records, 8)).isEqualTo(records);
+    }
+
+    @Test
+    void a_bucket_that_is_given_up_gets_no_states() {
+        backUp(bucket("accounts", STRONG));
+        RestorePlan plan = plan();
+
+        plan.leaveOut("accounts");
+
+        assertThat(destinations(plan)).isEmpty();
     }
 }

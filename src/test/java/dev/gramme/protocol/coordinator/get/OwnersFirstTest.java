@@ -119,4 +119,18 @@ class OwnersFirstTest {
         assertRead(beforeWrite, false);
         assertRead(alone, true, "v");
     }
+
+    @Test
+    void an_owner_is_asked_as_soon_as_a_fallback_may_answer_in_its_place() {
+        five.heal();
+        five.disks.get(stale).losses.markIncomplete(five.ring.partitionOf(KEY));
+        five.disks.get(five.owners(KEY).get(2)).owned.remove(KEY);
+        five.start(five.owners(KEY).get(2));
+
+        for (NodeId asked : five.ids) {
+            assertRead(five.send(asked, new GetCommand(KEY, RequestOptions.DEFAULT)), true, "v");
+            five.disks.get(stale).owned.remove(KEY);
+            five.disks.get(five.owners(KEY).get(2)).owned.remove(KEY);
+        }
+    }
 }

@@ -34,7 +34,6 @@ import org.junit.jupiter.api.Test;
  * The first node of a cluster that has grown to five is wiped, starts its cluster again, takes writes alone, and then
  * meets the others.
  */
-@Tag("slow")
 class WipedFirstNodeWritesTest {
     private static final int PURGE_AFTER_MILLIS = 20_000;
 

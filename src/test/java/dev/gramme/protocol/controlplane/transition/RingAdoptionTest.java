@@ -1,0 +1,116 @@
+package dev.gramme.protocol.controlplane.transition;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.protocol.controlplane.ControlCluster;
+import dev.gramme.protocol.controlplane.transition.RingAdoption.Verdict;
+import dev.gramme.protocol.message.RingSnapshot;
+import java.util.BitSet;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The fourth member hears of a later ring. If it was left out, it must hand off its data before it drops it. If it has
+ * forgotten a change, its partitions lack writes and must not count in quorums.
+ */
+class RingAdoptionTest {
+    private static final Verdict LEFT_OUT = new Verdict.AdoptLater(true);
+    private static final Verdict IN_ORDER = new Verdict.AdoptLater(false);
+    private static final Verdict FORGOTTEN = new Verdict.AdoptWithoutMemory(true);
+
+    private static final Ring FOUR = Claim.first(8, 3, members(1, 2, 3, 4));
+    private static final Ring WITHOUT_IT = Claim.change(FOUR, members(1, 2, 3));
+    private static final Ring FIVE = Claim.change(FOUR, members(1, 2, 3, 4, 5));
+
+    private RingTransition transition = new RingTransition(node(4), 1, FOUR, TransitionRules.UNANIMITY);
+
+    @Test
+    void a_member_that_knows_nothing_of_its_removal_was_left_out() {
+        assertThat(judge(WITHOUT_IT)).isEqualTo(LEFT_OUT);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_leaving_member_was_left_out_unless_it_has_finished_its_part(Phase phase) {
+        changesTo(WITHOUT_IT, phase);
+
+        assertThat(judge(WITHOUT_IT)).isEqualTo(phase == Phase.READY ? IN_ORDER : LEFT_OUT);
+    }
+
+    @Test
+    void a_member_that_was_removed_after_it_had_finished_another_change_was_left_out() {
+        changesTo(FIVE, Phase.READY);
+
+        assertThat(judge(Claim.change(FIVE, members(1, 2, 3, 5)))).isEqualTo(LEFT_OUT);
+    }
+
+    @Test
+    void a_node_that_was_never_a_member_was_not_left_out() {
+        transition = new RingTransition(node(4), 1, WITHOUT_IT, TransitionRules.UNANIMITY);
+
+        assertThat(judge(Claim.change(WITHOUT_IT, members(1, 2, 3, 5)))).isEqualTo(IN_ORDER);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_member_has_forgotten_a_completed_change_unless_it_has_finished_its_part(Phase phase) {
+        changesTo(FIVE, phase);
+
+        assertThat(judge(FIVE)).isEqualTo(phase == Phase.READY ? IN_ORDER : FORGOTTEN);
+    }
+
+    @Test
+    void a_member_that_has_finished_one_change_has_still_forgotten_the_next() {
+        changesTo(FIVE, Phase.READY);
+
+        assertThat(judge(Claim.change(FIVE, members(1, 2, 4, 5)))).isEqualTo(FORGOTTEN);
+    }
+
+    @Test
+    void a_member_that_proposed_the_change_in_progress_and_does_not_know_it_has_forgotten_it() {
+        RingSnapshot inProgress = new RingSnapshot(FOUR, proposalOf(FIVE), List.of());
+        assertThat(judge(inProgress)).isEqualTo(FORGOTTEN);
+
+        changesTo(FIVE, Phase.PREPARED);
+        assertThat(judge(inProgress)).isEqualTo(new Verdict.KeepOwn());
+    }
+
+    private void changesTo(Ring target, Phase phase) {
+        RingSnapshot table = new RingSnapshot(FOUR, proposalOf(target), List.of());
+        transition.resume(new PersistedTopology(table, phase, new BitSet(), new TreeMap<>(), 0, false));
+    }
+
+    private static Proposal proposalOf(Ring target) {
+        return new Proposal(1, node(4), FOUR.version(), target, new TreeSet<>());
+    }
+
+    private Verdict judge(Ring later) {
+        return judge(new RingSnapshot(later, null, List.of()));
+    }
+
+    private Verdict judge(RingSnapshot theirs) {
+        RingBootstrap bootstrap = new RingBootstrap(node(4), null, new StagedChanges(1, List.of()));
+        return new RingAdoption(node(4), transition, bootstrap, 0).judge(theirs, 0, node(1), new TreeMap<>());
+    }
+
+    private static List<RingMember> members(int... numbers) {
+        return IntStream.of(numbers)
+                .mapToObj(number -> new RingMember(node(number), "z", 100))
+                .toList();
+    }
+
+    private static NodeId node(int number) {
+        return ControlCluster.node(number);
+    }
+}
