@@ -291,6 +291,10 @@ public final class DocumentState {
         if (!changes.stream().allMatch(one -> one.change().onlyRemoves())) {
             DocumentLimits.check(after);
         }
+        // A delete has no expiry of its own. The changes that its client has not seen survive, and must still expire.
+        if (change.isWhole() && change.onlyRemoves()) {
+            return made(after, metadataOf(first), expires);
+        }
         // A change that creates or replaces the document sets its metadata and expiry. Any other keeps both, unless it
         // forces or renews the expiry.
         if (before.isAbsent() || change.isWhole()) {

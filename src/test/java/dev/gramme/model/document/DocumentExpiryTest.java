@@ -134,6 +134,18 @@ class DocumentExpiryTest {
         assertThatThrownBy(() -> expire(one, read)).isInstanceOf(RefusedChangeException.class);
     }
 
+    @Test
+    void a_change_that_survives_a_delete_still_expires() {
+        change(one, Change.put(Bytes.utf8(ADMIN)), "", LIFE_MILLIS);
+        CausalContext read = one.context();
+        change(one, Change.patch(Bytes.utf8(VISIT)), "", LIFE_MILLIS);
+        one.delete(read);
+        assertThat(merged()).isEqualTo("{\"visits\":1}");
+
+        time.wallMillis += LIFE_MILLIS;
+        assertThat(merged()).isEqualTo("absent");
+    }
+
     private void change(TestReplica replica, Change change, String idempotencyKey, int lifeMillis) {
         replica.change(
                 TestReplica.change(change, idempotencyKey).withExpiry(time.wallMillis + lifeMillis), replica.context());
