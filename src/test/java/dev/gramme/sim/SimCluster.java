@@ -638,8 +638,16 @@ public final class SimCluster {
     public void recordMutation(NodeId node, Mutation mutation, long nowNanos) {
         long aheadMillis = node(node).clock().aheadMillis();
         switch (mutation) {
-            case Mutation.SetState set -> recordStored(node, set.key(), set.state(), nowNanos, aheadMillis);
-            case Mutation.SetHint set -> recordStored(node, set.key(), set.state(), nowNanos, aheadMillis);
+            case Mutation.SetState set ->
+                recordStored(
+                        node,
+                        set.key(),
+                        node(node).disk().visible().state(set.key()),
+                        set.state(),
+                        nowNanos,
+                        aheadMillis);
+            case Mutation.SetHint set ->
+                recordStored(node, set.key(), VersionSet.EMPTY, set.state(), nowNanos, aheadMillis);
             case Mutation.DropHint ignored -> {}
             case Mutation.DropPartition drop -> readability.dropping(node, drop.partition());
             case Mutation.QuarantinePartition ignored -> {}
@@ -651,14 +659,15 @@ public final class SimCluster {
         }
     }
 
-    private void recordStored(NodeId node, Key key, VersionSet state, long nowNanos, long aheadMillis) {
+    private void recordStored(
+            NodeId node, Key key, VersionSet before, VersionSet state, long nowNanos, long aheadMillis) {
         if (state.register() == null
                 && !scenario.name().endsWith(COSTS)
                 && !Bucket.isStrong(key)
                 && !Bucket.isAboutIndexes(key)) {
             history.ledger()
                     .forgetting()
-                    .recordStored(node, key, state, limits.retryWindow(), nowNanos, this::hasOlderMembers);
+                    .recordStored(node, key, before, state, limits.retryWindow(), nowNanos, this::hasOlderMembers);
             if (!Bucket.hasDocuments(key)) {
                 history.ledger().recordStored(node, key, state, nowNanos, aheadMillis);
             }

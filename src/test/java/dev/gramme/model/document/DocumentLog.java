@@ -6,10 +6,16 @@ import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
-/** The recent and forgotten changes of one version of a document, for the simulator's checkers. */
-public record DocumentLog(CausalContext context, CausalContext forgotten, List<ReplacedWrite> recent) {
+/**
+ * The recent and forgotten changes of one version of a document, for the simulator's checkers.
+ *
+ * @param uninformed the writes whose nodes lacked some of what their clients had read
+ */
+public record DocumentLog(
+        CausalContext context, CausalContext forgotten, List<ReplacedWrite> recent, Set<Dot> uninformed) {
     public static DocumentLog of(Version version) {
         Document document = DocumentState.documentOf(version);
         List<ReplacedWrite> recent = new ArrayList<>();
@@ -18,7 +24,11 @@ public record DocumentLog(CausalContext context, CausalContext forgotten, List<R
                 recent.add(group.entry(i));
             }
         }
-        return new DocumentLog(document.context(), document.changes().forgotten(), recent);
+        return new DocumentLog(
+                document.context(),
+                document.changes().forgotten(),
+                recent,
+                document.changes().uninformed());
     }
 
     /** Selects the increments that a version counts in numbers whose sum in this context it has forgotten. */

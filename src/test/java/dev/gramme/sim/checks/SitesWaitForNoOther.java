@@ -7,6 +7,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
@@ -15,9 +17,13 @@ import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.DocumentChange;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Write;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,23 +45,29 @@ public final class SitesWaitForNoOther extends LiveChecker {
 
     /** Call this when a request begins, and the result with whether it has succeeded when it ends. */
     public Consumer<Boolean> watch(NodeProcess asked, Key key, RequestOptions options) {
+        BiConsumer<Boolean, @Nullable Excuse> ended = watchExcusable(asked, key, options);
+        return hasSucceeded -> ended.accept(hasSucceeded, null);
+    }
+
+    /** An excused request may fail, but must not take longer. */
+    private BiConsumer<Boolean, @Nullable Excuse> watchExcusable(NodeProcess asked, Key key, RequestOptions options) {
         long invoked = cluster.timeline().nowNanos();
         boolean isOfSite = options.quorum() == Quorum.LOCAL || (!options.strict() && options.r() + options.w() == 0);
         // A member that gets another zone stays where it is.
         boolean areZonesTrue = !cluster.scenario().has(Fault.CHANGE_ZONE);
         if (!cluster.sites().areApart() || !areZonesTrue || !isOfSite || !isSiteAble(asked, key, invoked)) {
-            return hasSucceeded -> {};
+            return (hasSucceeded, excuse) -> {};
         }
         long epoch = asked.topology().epoch();
-        return hasSucceeded -> {
+        return (hasSucceeded, excuse) -> {
             long nanos = cluster.timeline().nowNanos() - invoked;
             if (asked.topology().epoch() == epoch && isSiteAble(asked, key, invoked)) {
-                judged();
+                boolean mustSucceed = judges(excuse);
                 cluster.reached(
                         cluster.network().splits().isEmpty()
                                 ? RareCase.SITE_ANSWERED_ALONE
                                 : RareCase.SITE_ANSWERED_DURING_CUT);
-                if (!hasSucceeded || nanos >= cluster.sites().roundTripMillis() * Timeline.MILLI) {
+                if ((mustSucceed && !hasSucceeded) || nanos >= cluster.sites().roundTripMillis() * Timeline.MILLI) {
                     addFinding("a " + options.quorum().text() + " request for " + key + " at " + asked.node()
                             + (hasSucceeded ? " succeeded" : " failed") + " after " + History.seconds(nanos));
                 }
@@ -65,12 +77,47 @@ public final class SitesWaitForNoOther extends LiveChecker {
 
     /** Like {@link #watch}, for an attempt at a write. A refusal that is due must come as promptly as a success. */
     public Consumer<@Nullable PutOutcome> watchWrite(NodeProcess asked, Write write, RequestOptions options) {
-        Consumer<Boolean> ended = watch(asked, write.key(), options);
-        boolean mayLackTime =
-                Bucket.hasDocuments(write.key()) && write.ttlSeconds() > 0 && awaitsTime(asked, write.key());
-        return outcome -> ended.accept(outcome instanceof PutOutcome.Written
-                || (outcome instanceof PutOutcome.Failed refused
-                        && (refused.failure().isSameEverywhere() || (mayLackTime && isForUnconfirmedTime(refused)))));
+        BiConsumer<Boolean, @Nullable Excuse> ended = watchExcusable(asked, write.key(), options);
+        BooleanSupplier mayHaveExpired =
+                isPatch(write) && awaitsTime(asked, write.key()) ? watchExpiry(asked, write.key()) : () -> false;
+        return outcome -> ended.accept(
+                outcome instanceof PutOutcome.Written
+                        || (outcome instanceof PutOutcome.Failed failed
+                                && failed.failure().isSameEverywhere()),
+                outcome instanceof PutOutcome.Failed refused
+                                && isForUnconfirmedTime(refused)
+                                && mayHaveExpired.getAsBoolean()
+                        ? Excuse.TIME_UNCONFIRMED
+                        : null);
+    }
+
+    private boolean isPatch(Write write) {
+        return Bucket.hasDocuments(write.key())
+                && !write.delete()
+                && cluster.history().documents().change(write.number()).kind() != DocumentChange.Kind.PUT;
+    }
+
+    /** The result tells whether a version has expired that one of the site's owners holds now, or may receive. */
+    private BooleanSupplier watchExpiry(NodeProcess asked, Key key) {
+        List<SimNode> owners =
+                cluster.sites().near(asked.node(), asked.topology().settled().owners(cluster.partitionOf(key))).stream()
+                        .map(cluster::node)
+                        .toList();
+        List<VersionSet> held =
+                owners.stream().map(owner -> owner.disk().visible().state(key)).toList();
+        long beganMillis = latestMillis(owners);
+        return () -> cluster.history()
+                .storedDocuments()
+                .versionsOf(key)
+                .filter(version -> version.content().isExpired(Math.max(beganMillis, latestMillis(owners))))
+                .map(Version::dot)
+                .anyMatch(dot -> held.stream()
+                        .anyMatch(state -> !state.context().covers(dot)
+                                || state.siblings().stream().map(Version::dot).anyMatch(dot::equals)));
+    }
+
+    private static long latestMillis(List<SimNode> nodes) {
+        return nodes.stream().mapToLong(node -> node.now().wallMillis()).max().orElseThrow();
     }
 
     /** The asked node puts the owner's name into a refusal that it passes on. */

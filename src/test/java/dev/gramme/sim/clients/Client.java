@@ -1,11 +1,15 @@
 package dev.gramme.sim.clients;
 
+import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
 import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
@@ -28,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One client. It sends one request at a time, to any node that is up. If a write is not acknowledged, it retries with
  * the same idempotency key or gives up. With its writes it sends the context of an earlier answer, an older one, or two
- * of them joined.
+ * of them joined. Every third client gets its contexts shortened, as the REST API does with long ones.
  */
 public final class Client {
     private static final int MAX_ATTEMPTS = 4;
@@ -49,6 +53,7 @@ public final class Client {
     private final int strictR;
     private final int strictW;
     private final boolean isLocal;
+    private final boolean getsShortContexts;
     /** Has a stream of its own, so that times to live do not shift other random decisions. */
     private final Randomness ttlRandom;
     /** Decides which acknowledgements get lost. */
@@ -71,6 +76,7 @@ public final class Client {
         this.strictR = random.chance(0.7) ? cluster.bucketQuorum() : 1 + random.below(replicas);
         this.strictW = replicas + 1 - strictR;
         this.isLocal = number % 2 == 0;
+        this.getsShortContexts = number % 3 == 1;
     }
 
     public void begin() {
@@ -126,7 +132,11 @@ public final class Client {
         }
         requests.get(process, key, options(process, key, CausalPast.NOTHING), outcome -> {
             if (outcome instanceof GetOutcome.Read read) {
-                CausalPast past = cluster.history().pastOf(read.versions(), read.fastest());
+                CausalPast whole = cluster.history().pastOf(read.versions(), read.fastest());
+                List<Version> siblings = read.versions().siblings();
+                CausalPast past = siblings.size() == 1
+                        ? asReceived(key, whole, siblings.getFirst().dot())
+                        : whole;
                 remember(key, past);
                 then.accept(past);
             } else {
@@ -195,7 +205,17 @@ public final class Client {
             writes.set(write.number());
         }
         CausalPast past = new CausalPast(context, written.time(), written.coordinator(), versions, writes);
-        remember(write.key(), past);
+        remember(write.key(), context.covers(written.dot()) ? asReceived(write.key(), past, written.dot()) : past);
+    }
+
+    /** A shortened context must replace all that the whole one would. */
+    private CausalPast asReceived(Key key, CausalPast past, Dot version) {
+        if (!getsShortContexts) {
+            return past;
+        }
+        ConflictPolicy policy = Bucket.isLastWriteWins(key) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
+        ClientContext sent = new ClientContext(past.context(), past.time(), past.fastest()).shortened(policy, version);
+        return new CausalPast(sent.seen(), sent.time(), sent.fastest(), past.versions(), past.writes());
     }
 
     private void remember(Key key, CausalPast past) {

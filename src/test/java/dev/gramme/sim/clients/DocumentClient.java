@@ -2,18 +2,13 @@ package dev.gramme.sim.clients;
 
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
-import dev.gramme.model.request.Actions;
-import dev.gramme.model.request.Failure;
-import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
@@ -25,11 +20,11 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.CausalPast;
 import dev.gramme.sim.history.DocumentChange;
+import dev.gramme.sim.history.Write;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -45,6 +40,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DocumentClient {
     private static final String HEDGING_CLIENT = "doc1";
+    /** With R = 1 and W = 1, its puts often reach a node that lacks what it has read. */
+    private static final String WEAK_CLIENT = "doc3";
+
     private static final int MAX_ATTEMPTS = 4;
     private static final double LOST_ANSWER_SHARE = 0.2;
     private static final List<String> ELEMENTS = List.of("tea", "milk", "rice");
@@ -54,21 +52,17 @@ public final class DocumentClient {
     /** A document that expires after some seconds. */
     private static final Key BRIEF = Key.of(Bucket.DOCUMENTS, "brief");
 
-    private static final Action RENEWAL = Change.RENEWAL.asPatch(Bytes.EMPTY);
-
-    /** Makes a document large enough for deltas. */
-    private static final SortedMap<String, String> PADDING = new TreeMap<>(Map.of("padding", "x".repeat(4_096)));
-
     /** The client's last read, and the saves that it has made since. */
     private record Known(JsonObject json, CausalPast past, int saves) {
         static final Known NOTHING = new Known(new JsonObject(), CausalPast.NOTHING, 0);
     }
 
-    /**
-     * @param seen with the context that the client sends; {@link CausalPast#NOTHING} for none
-     * @param then goes on after an acknowledgement
-     */
-    private record Request(DocumentChange change, Action action, CausalPast seen, Consumer<PutOutcome.Written> then) {}
+    /** @param then goes on after an acknowledgement */
+    private record Request(DocumentRequest http, Consumer<PutOutcome.Written> then) {
+        Write write() {
+            return http.change().write();
+        }
+    }
 
     private final SimCluster cluster;
     private final Timeline timeline;
@@ -87,13 +81,14 @@ public final class DocumentClient {
         this.random = cluster.random().fork(name);
         this.requests = new RecordedRequests(cluster, name);
         this.keys = keys;
-        int w = cluster.bucketQuorum();
-        boolean strict = random.chance(0.6);
+        boolean isWeak = name.equals(WEAK_CLIENT);
+        int w = isWeak ? 1 : cluster.bucketQuorum();
+        boolean strict = !isWeak && random.chance(0.7);
         this.options = cluster.sites()
                 .adapted(
                         RequestOptions.DEFAULT
                                 .withQuorum(strict ? Quorum.STRICT : Quorum.SLOPPY)
-                                .withR(cluster.scenario().replicas() + 1 - w)
+                                .withR(isWeak ? 1 : cluster.scenario().replicas() + 1 - w)
                                 .withW(w)
                                 .withTimeoutMillis(random.chance(0.5) ? 700 : 2_000),
                         number % 2 == 0);
@@ -141,11 +136,11 @@ public final class DocumentClient {
         } else if (dice < 18) {
             put(key, random.pick(ELEMENTS));
         } else if (dice >= 20) {
-            send(record(key, DocumentChange.Kind.RENEW, "", new TreeSet<>(), CausalPast.NOTHING), RENEWAL);
+            send(record(key, DocumentChange.Kind.RENEW, "", new TreeSet<>(), CausalPast.NOTHING), Bytes.EMPTY);
         } else {
             Known read = random.chance(0.5) ? known.getOrDefault(key, Known.NOTHING) : Known.NOTHING;
             DocumentChange change = record(key, DocumentChange.Kind.DELETE, "", new TreeSet<>(), read.past);
-            send(change, new Action.Put(Content.delete()));
+            send(change, Bytes.EMPTY);
         }
     }
 
@@ -167,6 +162,10 @@ public final class DocumentClient {
                                 new JsonObject(json),
                                 cluster.history().documents().pastOf(read),
                                 0));
+                if (name.equals(WEAK_CLIENT) && !finished && random.chance(0.7)) {
+                    put(key, random.pick(ELEMENTS));
+                    return;
+                }
             }
             begin();
         });
@@ -174,10 +173,14 @@ public final class DocumentClient {
 
     private void patch(Key key, DocumentChange.Kind kind, String element) {
         DocumentChange change = record(key, kind, element, new TreeSet<>(), CausalPast.NOTHING);
-        send(change, patchOf(change));
+        send(change, operationsOf(change));
     }
 
     static Action patchOf(DocumentChange change) {
+        return Change.patch(operationsOf(change)).asPatch(Bytes.EMPTY);
+    }
+
+    private static Bytes operationsOf(DocumentChange change) {
         DocumentChange.Kind kind = change.kind();
         String element = change.element();
         JsonArray added = new JsonArray().add(change.write().name());
@@ -191,7 +194,7 @@ public final class DocumentClient {
         } else if (!element.isEmpty()) {
             added.add(element);
         }
-        return Change.patch(Bytes.utf8(json.encode())).asPatch(Bytes.EMPTY);
+        return Bytes.utf8(json.encode());
     }
 
     /** Writes back what the client has read, with or without an element. */
@@ -203,16 +206,12 @@ public final class DocumentClient {
         SortedSet<String> kept = new TreeSet<>();
         items.forEach(item -> kept.add((String) item));
         DocumentChange change = record(key, DocumentChange.Kind.PUT, added, kept, read.past);
-        if (key.equals(BRIEF) && !kept.isEmpty()) {
-            // If the document has expired since, the put writes all of it anew.
-            cluster.history().documents().recordPartlyKnown(change);
-        }
         items.add(change.write().name());
         if (!added.isEmpty()) {
             items.add(added);
         }
         json.put("items", items);
-        send(change, Change.put(Bytes.utf8(json.encode())).asPatch(Bytes.EMPTY), written -> {
+        send(change, Bytes.utf8(json.encode()), written -> {
             if (finished || key.equals(BRIEF) || read.past.context().isEmpty() || random.chance(0.4)) {
                 begin();
             } else {
@@ -243,30 +242,19 @@ public final class DocumentClient {
         return cluster.history().documents().change(name, key, kind, element, kept, seen, ttlSeconds);
     }
 
-    private void send(DocumentChange change, Action asked) {
-        send(change, asked, written -> begin());
+    private void send(DocumentChange change, Bytes body) {
+        send(change, body, written -> begin());
     }
 
-    private void send(DocumentChange change, Action asked, Consumer<PutOutcome.Written> then) {
-        Bytes idempotencyKey = Bytes.utf8(change.write().name());
+    private void send(DocumentChange change, Bytes body, Consumer<PutOutcome.Written> then) {
         boolean isLarge = change.write().key().equals(cluster.key(Bucket.DOCUMENTS, "doc", 1));
-        Action action = isLarge && asked instanceof Action.Patch
-                ? Change.of(asked).asPatch(PADDING, idempotencyKey)
-                : Actions.withIdempotencyKey(asked, idempotencyKey);
-        // Without a context, each attempt reads anew.
-        Request request = new Request(change, action, change.write().seen(), then);
+        DocumentRequest http = new DocumentRequest(cluster, change, body, isLarge);
         if (name.equals(HEDGING_CLIENT)
                 && HedgedWrite.isUsedIn(cluster)
                 && !change.write().key().equals(BRIEF)) {
-            new HedgedWrite(
-                            cluster,
-                            random,
-                            change.write(),
-                            options,
-                            (process, dated, reply) -> carryOut(process, request, dated, reply))
-                    .run(isWritten -> begin());
+            new HedgedWrite(cluster, random, change.write(), options, http::carryOut).run(isWritten -> begin());
         } else {
-            attempt(request, 1, timeline.nowNanos() + cluster.maxRetryNanos());
+            attempt(new Request(http, then), 1, timeline.nowNanos() + cluster.maxRetryNanos());
         }
     }
 
@@ -278,11 +266,7 @@ public final class DocumentClient {
             return;
         }
         requests.send(
-                process,
-                request.change.write(),
-                options,
-                reply -> carryOut(process, request, options, reply),
-                outcome -> {
+                process, request.write(), options, reply -> request.http.carryOut(process, options, reply), outcome -> {
                     boolean isDone = outcome instanceof PutOutcome.Written && !random.chance(LOST_ANSWER_SHARE);
                     if (isDone) {
                         request.then.accept((PutOutcome.Written) outcome);
@@ -297,45 +281,6 @@ public final class DocumentClient {
                         begin();
                     }
                 });
-    }
-
-    /** Does what the REST API does: it reads first, unless the change is right whatever the document holds. */
-    private void carryOut(NodeProcess process, Request request, RequestOptions ofAttempt, Consumer<PutOutcome> reply) {
-        DocumentChange change = request.change;
-        Action action = request.action;
-        CausalPast seen = request.seen;
-        Key key = change.write().key();
-        RequestOptions withTtl = ofAttempt.withTtlSeconds(change.write().ttlSeconds());
-        if (change.kind() == DocumentChange.Kind.ADD) {
-            process.put(new PutCommand(key, seen.context(), seen.time(), action, withTtl), reply);
-            return;
-        }
-        boolean hasContext = !seen.context().isEmpty();
-        long asked = timeline.nowNanos();
-        process.get(new GetCommand(key, options), outcome -> {
-            if (!(outcome instanceof GetOutcome.Read read)) {
-                reply.accept(new PutOutcome.Failed(Failure.UNAVAILABLE, "the read before the change failed"));
-                return;
-            }
-            if (change.kind() == DocumentChange.Kind.RENEW
-                    && read.visible().values().isEmpty()) {
-                reply.accept(new PutOutcome.Failed(Failure.CONDITION_FAILED, "there is no document"));
-                return;
-            }
-            CausalPast past = cluster.history().documents().pastOf(read);
-            if (!hasContext) {
-                change.write().sees(past);
-            }
-            CausalPast replaced = hasContext ? seen : past;
-            if (!read.replicaState().context().covers(replaced.context())) {
-                cluster.history().documents().recordPartlyKnown(change);
-            }
-            process.put(
-                    new PutCommand(key, replaced.context(), replaced.time(), action, withTtl)
-                            .withFound(read)
-                            .after(timeline.nowNanos() - asked),
-                    reply);
-        });
     }
 
     private @Nullable NodeProcess pickProcess() {

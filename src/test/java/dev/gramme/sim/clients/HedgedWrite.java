@@ -73,6 +73,10 @@ final class HedgedWrite {
         return new AttemptTimes(times[0], times[1], times[2]);
     }
 
+    static String format(AttemptTimes times) {
+        return times.firstMillis() + " " + times.hedgeMillis() + " " + times.deadlineMillis();
+    }
+
     /** Returns a delay for a copy that is held up, with all magnitudes equally likely. */
     static long heldNanos(Randomness random) {
         return Math.max(1, random.between(MAX_HELD_MILLIS / 2, MAX_HELD_MILLIS) >> random.below(8)) * Timeline.MILLI;

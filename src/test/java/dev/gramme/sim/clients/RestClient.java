@@ -167,12 +167,17 @@ public final class RestClient {
                         reply));
     }
 
-    /** Reads the key again when the value would have expired without its renewal. */
+    /** Reads the key again when the value would have expired without its renewal, and may then write a sibling. */
     private void readAfter(long millis, Key key) {
         timeline.after((millis + 20) * Timeline.MILLI, () -> {
             NodeProcess process = pickProcess();
             if (process != null) {
-                requests.get(process, key, options, ignored -> {});
+                requests.get(process, key, options, ignored -> {
+                    if (!finished && cluster.serving().contains(process) && random.chance(0.5)) {
+                        operation(key, false, MultiMap.caseInsensitiveMultiMap())
+                                .send(cluster, process, status -> {});
+                    }
+                });
             }
         });
     }

@@ -31,6 +31,7 @@ import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.checks.OwnersCopies;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.CausalPast;
 import dev.gramme.sim.history.Write;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
@@ -50,7 +51,8 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
     private final SimCluster cluster;
     private final NodeProcess process;
     private final Write write;
-    private PutOutcome.@Nullable Written written;
+    private @Nullable PutOutcome lastOutcome;
+    private GetOutcome.@Nullable Read lastRead;
     private Runnable beforePut = () -> {};
 
     RestCoordinator(SimCluster cluster, NodeProcess process, Write write) {
@@ -61,7 +63,13 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
 
     /** Returns what the last step wrote, or found of an earlier attempt. */
     PutOutcome.@Nullable Written written() {
-        return written;
+        return lastOutcome instanceof PutOutcome.Written written ? written : null;
+    }
+
+    /** Returns null if no step has ended that writes. */
+    @Nullable
+    PutOutcome lastOutcome() {
+        return lastOutcome;
     }
 
     @Override
@@ -70,8 +78,9 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
                 new OwnersCopies(cluster, command.key(), process.view().ring());
         return Uni.createFrom()
                 .emitter(reply -> process.get(command, outcome -> {
-                    // Only a conditional put reads first.
-                    if (outcome instanceof GetOutcome.Read read && !write.delete()) {
+                    lastRead = outcome instanceof GetOutcome.Read read ? read : null;
+                    // A put of a plain value reads first only if it has a condition.
+                    if (outcome instanceof GetOutcome.Read read && !write.delete() && !isOfDocument()) {
                         beforePut = () -> cluster.denials().conditionHeld(copies, read);
                     }
                     reply.complete(outcome);
@@ -81,12 +90,23 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
         beforePut.run();
-        write.sees(cluster.history().pastOf(command));
+        if (!isOfDocument()) {
+            write.sees(cluster.history().pastOf(command));
+        } else if (!write.hasOwnContext()) {
+            write.sees(
+                    lastRead == null
+                            ? CausalPast.NOTHING
+                            : cluster.history().documents().pastOf(lastRead));
+        }
         return Uni.createFrom()
                 .emitter(reply -> process.put(command, outcome -> {
-                    written = outcome instanceof PutOutcome.Written done ? done : null;
+                    lastOutcome = outcome;
                     reply.complete(outcome);
                 }));
+    }
+
+    private boolean isOfDocument() {
+        return Bucket.hasDocuments(write.key());
     }
 
     @Override
@@ -104,9 +124,10 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
         long asked = cluster.timeline().nowNanos();
         return Uni.createFrom()
                 .emitter(reply -> process.renew(renewal, outcome -> {
-                    written = null;
+                    lastOutcome = outcome;
                     if (outcome instanceof PutOutcome.Written done) {
-                        written = earlier(renewal.replicaState(), done);
+                        PutOutcome.Written written = earlier(renewal.replicaState(), done);
+                        lastOutcome = written;
                         PutCommand repeated = new PutCommand(
                                 renewal.key(), CausalContext.EMPTY, 0, Content.delete(), renewal.options());
                         cluster.acknowledgements().answered(process.node(), repeated, written, asked);
@@ -167,8 +188,11 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
 
     @Override
     public BucketProperties properties(String bucket) {
-        ConflictPolicy policy =
-                bucket.equals(Bucket.LAST_WRITE_WINS) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
+        ConflictPolicy policy = switch (bucket) {
+            case Bucket.LAST_WRITE_WINS -> ConflictPolicy.LAST_WRITE_WINS;
+            case Bucket.DOCUMENTS -> ConflictPolicy.MERGE;
+            default -> ConflictPolicy.SIBLINGS;
+        };
         return BucketProperties.builder(bucket)
                 .policy(policy)
                 .quorums(cluster.bucketQuorum(), cluster.bucketQuorum())

@@ -44,6 +44,11 @@ public final class SimClock {
         return EPOCH_MILLIS + timeline.nowNanos() / Timeline.MILLI;
     }
 
+    /** Returns the simulated time, in milliseconds, at which a correct clock shows this time of day. */
+    public static long elapsedMillisAt(long wallMillis) {
+        return wallMillis - EPOCH_MILLIS;
+    }
+
     /** Returns false if the machine's clock has started again in 1970. */
     public boolean isSet() {
         return machine().wallMillis() > EPOCH_MILLIS / 2;

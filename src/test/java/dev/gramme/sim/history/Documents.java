@@ -13,7 +13,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** The changes and reads of all documents. */
 public final class Documents {
@@ -46,8 +45,6 @@ public final class Documents {
     private final List<DocumentChange> changes = new ArrayList<>();
     private final SortedMap<Key, List<DocumentChange>> byKey = new TreeMap<>();
     private final List<Read> reads = new ArrayList<>();
-    /** Numbers of puts whose nodes could not reach all that the client had read. */
-    private final BitSet partlyKnown = new BitSet();
 
     /**
      * Records a change that a client is about to send.
@@ -69,19 +66,6 @@ public final class Documents {
         return change;
     }
 
-    /**
-     * Records that a put went to a node that could not reach all that the client had read, because of a network
-     * partition or a lost write. Nobody can tell then what the client has changed. So the put may write anything anew
-     * that the client has read, or take an element that it has added for one that it has read.
-     */
-    public void recordPartlyKnown(DocumentChange put) {
-        partlyKnown.set(put.write().number());
-    }
-
-    public boolean isPartlyKnown(DocumentChange put) {
-        return partlyKnown.get(put.write().number());
-    }
-
     void add(Read read) {
         reads.add(read);
     }
@@ -94,19 +78,12 @@ public final class Documents {
         return new TreeSet<>(byKey.keySet());
     }
 
-    List<DocumentChange> changes() {
+    public List<DocumentChange> changes() {
         return changes;
     }
 
     public List<DocumentChange> changesOf(Key key) {
         return byKey.getOrDefault(key, List.of());
-    }
-
-    /** Returns the changes that need no read, and so no more nodes than other writes. */
-    public Stream<Write> additions() {
-        return changes.stream()
-                .filter(change -> change.kind() == DocumentChange.Kind.ADD)
-                .map(DocumentChange::write);
     }
 
     public DocumentChange change(int number) {

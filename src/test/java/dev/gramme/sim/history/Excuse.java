@@ -20,8 +20,14 @@ public enum Excuse {
     SLOPPY_QUORUM,
     /** A key recognises only its latest resent writes, and a document's network partition must heal in time. */
     MEMORY_EXCEEDED,
-    /** A put of a document rewrites all fields if its node can't reach all that the client has read. */
+    /** A put of a document hides other changes until its node has received all that its client had read. */
     UNINFORMED_WRITE,
+    /** A put whose node lacked some of what its client had read leaves the lists as the client had read them. */
+    LIST_REWRITTEN,
+    /** A version of the document that had the change may have expired. */
+    DOCUMENT_EXPIRED,
+    /** A site without a confirmed time refuses to patch a document that may have expired. */
+    TIME_UNCONFIRMED,
     /** A page may omit a strong key whose delete is undecided. */
     UNDECIDED_DELETE,
     /** A result that the key no longer holds is lost if its proposer crashes or times out. */

@@ -3,14 +3,13 @@ package dev.gramme.sim.history;
 import dev.gramme.model.document.DocumentLog;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
-import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.sim.history.KeyMemory.Birth;
+import dev.gramme.sim.history.KeyMemory.Copy;
 import dev.gramme.sim.history.VersionLedger.KnownVersion;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
@@ -30,12 +28,6 @@ import org.jspecify.annotations.Nullable;
  * attempt of a client may leave only one copy that is not.
  */
 public final class Forgetting {
-    private record Copy(Dot dot, long time, Birth birth) {
-        boolean isResent() {
-            return birth.isResent(dot);
-        }
-    }
-
     private final VersionLedger ledger;
     private final ShortenedWindows windows;
     /** Empty in the torture, which can't see what nodes store. */
@@ -49,11 +41,26 @@ public final class Forgetting {
     public void recordStored(
             NodeId node,
             Key key,
+            VersionSet before,
             VersionSet state,
             RetryWindow window,
             long nowNanos,
             BooleanSupplier hasOlderMembers) {
-        memories.computeIfAbsent(key, first -> new KeyMemory()).stored(node, state, window, nowNanos, hasOlderMembers);
+        memories.computeIfAbsent(key, first -> new KeyMemory())
+                .stored(node, before, state, window, nowNanos, hasOlderMembers);
+    }
+
+    KeyMemory memoryOf(Key key) {
+        KeyMemory memory = memories.get(key);
+        return memory == null ? new KeyMemory() : memory;
+    }
+
+    /** Returns what the version's coordinator had as an owner before it made it; empty if that is unknown. */
+    public VersionSet stateBefore(KnownVersion version) {
+        KeyMemory memory = memories.get(version.key());
+        return memory == null
+                ? VersionSet.EMPTY
+                : memory.birthOf(version.version().dot()).before();
     }
 
     /** Returns why a version may be left although a writer with this past has replaced its twin; else null. */
@@ -76,7 +83,7 @@ public final class Forgetting {
         }
         boolean isCovered = copies.stream()
                 .anyMatch(copy -> copy.isResent()
-                        && seen.versions().get(ledger.require(copy.dot).number()));
+                        && seen.versions().get(ledger.require(copy.dot()).number()));
         return excuse(memory, copies, isCovered, write.independentAttempts(), Long.MAX_VALUE);
     }
 
@@ -126,12 +133,12 @@ public final class Forgetting {
             boolean isApart = hasOnlySome(log.context(), copies);
             for (Copy copy : copies) {
                 if (birth.atNanos() <= untilNanos
-                        && log.forgotten().covers(copy.dot)
-                        && (isApart || isReadApart || hasRival(birth, copy.dot, memory))) {
+                        && log.forgotten().covers(copy.dot())
+                        && (isApart || isReadApart || hasRival(birth, copy.dot(), memory))) {
                     isForgottenEarly = true;
-                    isCovered &= copy.isResent() || birth.isResent(copy.dot);
+                    isCovered &= copy.isResent() || birth.isResent(copy.dot());
                     if (isApart) {
-                        forgottenApart.add(copy.dot);
+                        forgottenApart.add(copy.dot());
                     }
                 }
             }
@@ -143,7 +150,7 @@ public final class Forgetting {
 
     /** Returns whether a node dropped a write from a document's log before it received a change that it replaces. */
     public boolean isForgottenBefore(Key key, String write, String replaced, long untilNanos) {
-        KeyMemory memory = memories.getOrDefault(key, new KeyMemory());
+        KeyMemory memory = memoryOf(key);
         List<Copy> writes = copiesOf(key, write);
         List<Copy> changes = copiesOf(key, replaced);
         return memory.births().stream()
@@ -152,9 +159,11 @@ public final class Forgetting {
                     CausalContext forgotten = memory.logOf(birth).forgotten();
                     return writes.stream().map(Copy::dot).anyMatch(forgotten::covers)
                             && changes.stream()
-                                    .anyMatch(copy -> forgotten.covers(copy.dot)
+                                    .anyMatch(copy -> forgotten.covers(copy.dot())
                                             && !birth.received()
-                                                    .covers(copy.birth.version().dot()));
+                                                    .covers(copy.birth()
+                                                            .version()
+                                                            .dot()));
                 });
     }
 
@@ -165,9 +174,9 @@ public final class Forgetting {
      */
     public LongStream sumsForgottenBefore(DocumentChange delete, List<DocumentChange> increments, long untilNanos) {
         Key key = delete.write().key();
-        KeyMemory memory = memories.getOrDefault(key, new KeyMemory());
+        KeyMemory memory = memoryOf(key);
         List<Copy> deletes = copiesOf(key, delete.write().name()).stream()
-                .filter(copy -> copy.birth.atNanos() <= untilNanos)
+                .filter(copy -> copy.birth().atNanos() <= untilNanos)
                 .toList();
         if (deletes.isEmpty()) {
             return LongStream.empty();
@@ -176,10 +185,10 @@ public final class Forgetting {
         for (DocumentChange increment : increments) {
             for (Copy copy : copiesOf(key, increment.write().name())) {
                 if (deletes.stream()
-                        .noneMatch(each -> each.birth
+                        .noneMatch(each -> each.birth()
                                 .received()
-                                .covers(copy.birth.version().dot()))) {
-                    byDot.put(copy.dot, increment);
+                                .covers(copy.birth().version().dot()))) {
+                    byDot.put(copy.dot(), increment);
                 }
             }
         }
@@ -207,21 +216,15 @@ public final class Forgetting {
     }
 
     private List<Copy> copiesOf(Key key, String name) {
-        KeyMemory memory = memories.getOrDefault(key, new KeyMemory());
-        long keyHash = ReplacedWrite.hash(Bytes.utf8(name));
-        Map<Dot, Copy> copies = new TreeMap<>();
-        for (Birth birth : memory.births()) {
-            for (ReplacedWrite change : memory.logOf(birth).recent()) {
-                if (change.keyHash() == keyHash) {
-                    copies.putIfAbsent(change.dot(), new Copy(change.dot(), change.time(), birth));
-                }
-            }
-        }
-        return List.copyOf(copies.values());
+        return memoryOf(key).copiesOf(name);
     }
 
     private static boolean hasOnlySome(CausalContext context, List<Copy> copies) {
-        return copies.stream().map(copy -> context.covers(copy.dot)).distinct().count() > 1;
+        return copies.stream()
+                        .map(copy -> context.covers(copy.dot()))
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     /** Whether a concurrent version has not forgotten the copy, as after a long network partition. */
@@ -236,7 +239,7 @@ public final class Forgetting {
     /** @param isCovered whether the key's resent writes should have made up for what it forgot */
     private static @Nullable Excuse excuse(
             KeyMemory memory, List<Copy> copies, boolean isCovered, int attempts, long untilNanos) {
-        if (copies.stream().anyMatch(copy -> copy.birth.hadOlderMembers())) {
+        if (copies.stream().anyMatch(copy -> copy.birth().hadOlderMembers())) {
             return Excuse.OLDER_MEMBER;
         }
         if (memory.mayHaveEvicted(earliestTime(copies), untilNanos)) {

@@ -5,6 +5,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.sim.engine.SimClock;
+import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -29,6 +31,8 @@ public final class History {
     private final List<Write> writes = new ArrayList<>();
     private final List<Read> reads = new ArrayList<>();
     private final Documents documents = new Documents();
+    private final StoredDocuments storedDocuments =
+            new StoredDocuments(documents, ledger.forgetting(), purgedStates, times);
     private final List<ListedPage> listedPages = new ArrayList<>();
     private final List<BulkDeletion> bulkDeletions = new ArrayList<>();
 
@@ -152,6 +156,10 @@ public final class History {
         return reads;
     }
 
+    public StoredDocuments storedDocuments() {
+        return storedDocuments;
+    }
+
     public ShortenedWindows shortenedWindows() {
         return shortenedWindows;
     }
@@ -183,11 +191,26 @@ public final class History {
             if (other.atNanos() <= untilNanos
                     && other.key().equals(write.key())
                     && other.write() != write.number()
-                    && write.mayHaveExpired(other.atNanos(), expiringAheadMillis(write, other), times)) {
+                    && write.mayHaveExpired(other.atNanos(), expiringAheadMillis(write, other), times)
+                    && mayHaveMissedRenewals(other, write)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** The coordinator of {@code next} has not, if it held the write with a later expiry, or knew it to be replaced. */
+    private boolean mayHaveMissedRenewals(VersionLedger.KnownVersion next, Write write) {
+        VersionSet held = ledger.forgetting().stateBefore(next);
+        long nowMillis = next.atNanos() / Timeline.MILLI + expiringAheadMillis(write, next) + NodeTimes.ROUNDING_MILLIS;
+        return ledger.ofWrite(write.number()).stream()
+                .map(known -> known.version().dot())
+                .anyMatch(dot -> !held.context().covers(dot)
+                        || held.siblings().stream()
+                                .anyMatch(sibling -> sibling.dot().equals(dot)
+                                        && SimClock.elapsedMillisAt(
+                                                        sibling.content().expiresMillis())
+                                                <= nowMillis));
     }
 
     /** A stub stays expired even if the time goes back, so the latest time that any node has reached counts too. */

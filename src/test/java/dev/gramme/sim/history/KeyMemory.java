@@ -6,6 +6,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ResentWrites;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
@@ -31,12 +33,15 @@ final class KeyMemory {
     /**
      * A version, as its coordinator stored it.
      *
+     * @param before what that node had as an owner; it may also have had later writes that were still on their way to
+     *     its disk
      * @param received the context of the key at that node
      * @param forgottenTime up to which some replica had pushed out replaced writes by then
      * @param hadOlderMembers whether some node took a member for too old to keep resent writes
      */
     record Birth(
             Version version,
+            VersionSet before,
             CausalContext received,
             ResentWrites resent,
             long atNanos,
@@ -45,6 +50,13 @@ final class KeyMemory {
         boolean isResent(Dot copy) {
             return resent.entries().stream()
                     .anyMatch(entry -> entry.write().dot().equals(copy));
+        }
+    }
+
+    /** One node's application of a write, with the first version that shows it. */
+    record Copy(Dot dot, long time, Birth birth) {
+        boolean isResent() {
+            return birth.isResent(dot);
         }
     }
 
@@ -59,9 +71,19 @@ final class KeyMemory {
     /** By simulated time: the hybrid logical time before which some replica had no room for resent writes. */
     private final NavigableMap<Long, Long> evictions = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
+    private final Map<Long, SortedMap<Dot, Copy>> changesByKeyHash = new HashMap<>();
+    /** The versions that {@link #changesByKeyHash} lacks. They are decoded only if a checker needs them. */
+    private final List<Birth> unindexed = new ArrayList<>();
+
     private long forgottenTime;
 
-    void stored(NodeId node, VersionSet state, RetryWindow window, long nowNanos, BooleanSupplier hasOlderMembers) {
+    void stored(
+            NodeId node,
+            VersionSet before,
+            VersionSet state,
+            RetryWindow window,
+            long nowNanos,
+            BooleanSupplier hasOlderMembers) {
         long dayAgo = state.latestTime() - HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS);
         forgottenTime =
                 Math.max(forgottenTime, Math.max(dayAgo, state.replaced().forgottenTime(window.replacedWrites())));
@@ -75,7 +97,13 @@ final class KeyMemory {
         for (Version sibling : state.siblings()) {
             if (!births.containsKey(sibling.dot())) {
                 add(new Birth(
-                        sibling, state.context(), resent, nowNanos, forgottenTime, hasOlderMembers.getAsBoolean()));
+                        sibling,
+                        before,
+                        state.context(),
+                        resent,
+                        nowNanos,
+                        forgottenTime,
+                        hasOlderMembers.getAsBoolean()));
             }
             for (Birth twin : versionsOf(sibling.content().idempotencyKey())) {
                 Dot dot = twin.version.dot();
@@ -91,6 +119,7 @@ final class KeyMemory {
 
     private void add(Birth birth) {
         births.put(birth.version.dot(), birth);
+        unindexed.add(birth);
         Bytes idempotencyKey = birth.version.content().idempotencyKey();
         if (!idempotencyKey.isEmpty()) {
             byIdempotencyKey
@@ -113,6 +142,21 @@ final class KeyMemory {
 
     DocumentLog logOf(Birth birth) {
         return logs.computeIfAbsent(birth.version.dot(), dot -> DocumentLog.of(birth.version));
+    }
+
+    /** Returns the copies of a document's change, in the order of their dots. */
+    List<Copy> copiesOf(String idempotencyKey) {
+        for (Birth birth : unindexed) {
+            for (ReplacedWrite change : logOf(birth).recent()) {
+                changesByKeyHash
+                        .computeIfAbsent(change.keyHash(), first -> new TreeMap<>())
+                        .putIfAbsent(change.dot(), new Copy(change.dot(), change.time(), birth));
+            }
+        }
+        unindexed.clear();
+        long keyHash = ReplacedWrite.hash(Bytes.utf8(idempotencyKey));
+        return List.copyOf(
+                changesByKeyHash.getOrDefault(keyHash, new TreeMap<>()).values());
     }
 
     long forgottenTime() {

@@ -3,6 +3,7 @@ package dev.gramme.sim.history;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -47,7 +48,8 @@ public final class Write {
     private final Key key;
     private final boolean delete;
     private CausalPast seen;
-    private boolean isSent;
+    private final boolean hasOwnContext;
+    private final List<CausalContext> foundContexts = new ArrayList<>(0);
     private boolean isHedged;
     private final int ttlSeconds;
     private final List<Attempt> attempts = new ArrayList<>();
@@ -59,6 +61,7 @@ public final class Write {
         this.key = key;
         this.delete = delete;
         this.seen = seen;
+        this.hasOwnContext = !seen.context().isEmpty();
         this.ttlSeconds = ttlSeconds;
     }
 
@@ -88,13 +91,23 @@ public final class Write {
      */
     public void sees(CausalPast past) {
         BitSet versions = (BitSet) past.versions().clone();
-        if (isSent) {
+        if (!foundContexts.isEmpty()) {
             versions.and(seen.versions());
         }
         BitSet writes = (BitSet) past.writes().clone();
         writes.or(seen.writes());
         seen = new CausalPast(past.context(), past.time(), past.fastest(), versions, writes);
-        isSent = true;
+        foundContexts.add(past.context());
+    }
+
+    /** Returns whether the client sends a context. */
+    public boolean hasOwnContext() {
+        return hasOwnContext;
+    }
+
+    /** Returns the client's context, or else those that the attempts have read. */
+    public List<CausalContext> contexts() {
+        return hasOwnContext ? List.of(seen.context()) : foundContexts;
     }
 
     /** Returns 0 if the value never expires. */

@@ -5,8 +5,10 @@ import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.Expiry;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Actions;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -23,6 +25,7 @@ import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.history.Bucket;
 import io.vertx.core.json.JsonObject;
@@ -53,6 +56,53 @@ final class DocumentMutants {
                             ? put.seen().join(read.state().context())
                             : put.seen());
         }
+    }
+
+    /** A node that lacks some of what the client has read ignores its context, so the put is never settled. */
+    static final class DropsUnknownContexts implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return withSeen(
+                    event,
+                    put -> put.mode() instanceof WriteMode.AfterRead read
+                                    && !read.state().context().covers(put.seen())
+                            ? CausalContext.EMPTY
+                            : put.seen());
+        }
+    }
+
+    /** A put or delete gets 409 as soon as the document has changed since its context. */
+    static final class RefusesStaleContexts extends RefusesPuts {
+        RefusesStaleContexts() {
+            super(new PutOutcome.Failed(Failure.CHANGE_REFUSED, "read it again"));
+        }
+
+        @Override
+        boolean refuses(SimNode node, PutCommand put) {
+            return put.mode() instanceof WriteMode.AfterRead read
+                    && !put.seen().isEmpty()
+                    && !put.seen().covers(read.state().context());
+        }
+    }
+
+    /** A patch with a time to live is taken for a renewal, and changes nothing else. */
+    static final class OnlyRenews implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (!(event instanceof DataEvent.Put(long request, PutCommand put))
+                    || !hasTtl(put)
+                    || Change.of(put.action()).isWhole()) {
+                return event;
+            }
+            Action renewal = Change.RENEWAL.asPatch(put.action().idempotencyKey());
+            return new DataEvent.Put(
+                    request,
+                    new PutCommand(put.key(), put.seen(), put.seenTime(), renewal, put.options(), 0, put.mode()));
+        }
+    }
+
+    private static boolean hasTtl(PutCommand put) {
+        return Bucket.hasDocuments(put.key()) && put.options().ttlSeconds() > 0;
     }
 
     /** An owner that can't apply a delta says that it has. */

@@ -1,10 +1,12 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effect;
@@ -14,6 +16,8 @@ import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.Tampering;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
 /** Mutants that expire values at the wrong time. */
@@ -33,6 +37,30 @@ final class ExpiryMutants {
                                     renewal.fence(),
                                     renewal.options().withTtlSeconds(TimeToLive.UNLIMITED)))
                     : event;
+        }
+    }
+
+    /** A write replaces the values whose first expiry has passed, although its node knows of their renewal. */
+    static final class ReplacesRenewedValues extends KnowsNodes {
+        private final SortedMap<Dot, Long> firstExpiries = new TreeMap<>();
+
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (event instanceof DataEvent.Renew renew) {
+                renew.renewal().replicaState().values().stream()
+                        .filter(value -> value.content().expiresMillis() != 0)
+                        .forEach(value -> firstExpiries.putIfAbsent(
+                                value.dot(), value.content().expiresMillis()));
+            }
+            if (!(event instanceof DataEvent.Put(long request, PutCommand put))) {
+                return event;
+            }
+            long nowMillis = node(self).now().wallMillis();
+            List<Dot> renewed = node(self).disk().visible().state(put.key()).values().stream()
+                    .map(Version::dot)
+                    .filter(dot -> firstExpiries.getOrDefault(dot, Long.MAX_VALUE) < nowMillis)
+                    .toList();
+            return new DataEvent.Put(request, put.withSeen(put.seen().withDots(renewed)));
         }
     }
 

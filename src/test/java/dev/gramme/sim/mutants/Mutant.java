@@ -51,11 +51,13 @@ import dev.gramme.sim.checks.history.LaterWritesWin;
 import dev.gramme.sim.checks.history.ListingsAreComplete;
 import dev.gramme.sim.checks.history.ListsKeepAppends;
 import dev.gramme.sim.checks.history.RemovedElementsStayAway;
+import dev.gramme.sim.checks.history.RetriesKeepLaterWrites;
 import dev.gramme.sim.checks.history.SiblingsAreConcurrent;
 import dev.gramme.sim.checks.history.StrictListingsHideDeletes;
 import dev.gramme.sim.checks.history.StrictListingsSeeWrites;
 import dev.gramme.sim.checks.history.StrictReadsSeeWrites;
 import dev.gramme.sim.checks.history.StrongKeysAreLinearizable;
+import dev.gramme.sim.checks.history.ValidWritesAreAccepted;
 import dev.gramme.sim.checks.history.ValuesAreAsWritten;
 import dev.gramme.sim.checks.history.ValuesExpireOnTime;
 import dev.gramme.sim.checks.history.WritersSeeTheirWrites;
@@ -321,6 +323,12 @@ enum Mutant {
             ListingMutants.CutsListingsShort::new),
     IGNORES_RENEWALS(
             "requests without contexts despite crashes", ValuesExpireOnTime.class, ExpiryMutants.IgnoresRenewals::new),
+    REPLACES_RENEWED_VALUES(
+            "requests without contexts despite crashes",
+            AcknowledgedWritesSurvive.class,
+            ExpiryMutants.ReplacesRenewedValues::new),
+    RECOGNISES_ONLY_OWN_WRITES(
+            "a few busy keys", RetriesKeepLaterWrites.class, RepeatMutants.RecognisesOnlyOwnWrites::new),
     IGNORES_DATES_OF_HEDGES("crashes", HedgesKeepLaterWrites.class, RepeatMutants.IgnoresDatesOfHedges::new),
     FORGETS_DELETES_OF_MISSING_KEYS(
             "requests without contexts despite crashes",
@@ -342,6 +350,10 @@ enum Mutant {
     IGNORES_WHAT_PUTS_HAVE_SEEN(
             "documents", RemovedElementsStayAway.class, DocumentMutants.IgnoresWhatPutsHaveSeen::new),
     REPLACES_UNSEEN_CHANGES("documents", ChangesStay.class, DocumentMutants.ReplacesUnseenChanges::new),
+    DROPS_UNKNOWN_CONTEXTS(
+            "documents despite isolated nodes", CountersAreExact.class, DocumentMutants.DropsUnknownContexts::new),
+    REFUSES_STALE_CONTEXTS("documents", ValidWritesAreAccepted.class, DocumentMutants.RefusesStaleContexts::new),
+    ONLY_RENEWS_DOCUMENTS("documents", ChangesStay.class, DocumentMutants.OnlyRenews::new),
     ACKNOWLEDGES_DELTAS_WITHOUT_BASE(
             "documents despite isolated nodes",
             AcknowledgementsAreDurable.class,

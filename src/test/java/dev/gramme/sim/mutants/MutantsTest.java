@@ -38,6 +38,7 @@ class MutantsTest {
             Map.entry(Mutant.TRUSTS_UNCHECKED_CLOCK, 2L),
             Map.entry(Mutant.BACKS_UP_A_MINORITY, 30L),
             Map.entry(Mutant.BACKS_UP_INCOMPLETE_COPIES, 37L),
+            Map.entry(Mutant.REPLACES_RENEWED_VALUES, 5L),
             Map.entry(Mutant.ADOPTS_LOCKS, 2L),
             Map.entry(Mutant.PAGES_ONLY_FORWARDS, 2L),
             Map.entry(Mutant.IGNORES_CHECKSUMS, 2L),

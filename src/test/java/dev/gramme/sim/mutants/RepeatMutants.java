@@ -1,12 +1,15 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.history.Bucket;
 
 /** Mutants that break rules about repeated requests. */
 final class RepeatMutants {
@@ -32,6 +35,31 @@ final class RepeatMutants {
                             put.seenTime(),
                             Actions.withIdempotencyKey(put.action(), other),
                             put.options()));
+        }
+    }
+
+    /** With last-write-wins, an owner recognises the retry of a replaced write only if it made the first version. */
+    static final class RecognisesOnlyOwnWrites extends KnowsNodes {
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (!(event instanceof DataEvent.Put(long request, PutCommand put)) || !Bucket.isLastWriteWins(put.key())) {
+                return event;
+            }
+            Bytes name = put.action().idempotencyKey();
+            ReplacedWrite first =
+                    node(self).disk().visible().state(put.key()).replaced().find(name);
+            if (first == null || first.dot().actor() == node(self).dots().actor()) {
+                return event;
+            }
+            Action anew = Actions.withIdempotencyKey(put.action(), Bytes.utf8(name.text() + "#" + self));
+            return new DataEvent.Put(
+                    request,
+                    new PutCommand(
+                            put.key(),
+                            put.seen(),
+                            put.seenTime(),
+                            anew,
+                            put.options().withPreferred(self)));
         }
     }
 

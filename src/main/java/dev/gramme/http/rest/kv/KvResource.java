@@ -116,7 +116,7 @@ public class KvResource {
             KvRequest request = request(http);
             return isChange && documents.canPatch(request.key())
                     ? documents.patch(request, context(http), () -> value(http))
-                    : writes.renew(http, request.key(), context(http));
+                    : writes.renew(http, request, context(http));
         });
     }
 

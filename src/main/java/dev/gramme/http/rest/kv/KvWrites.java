@@ -2,7 +2,6 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
@@ -29,7 +28,6 @@ import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
-import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
 import java.util.Collections;
@@ -191,10 +189,9 @@ public final class KvWrites {
     }
 
     /** Extends the expiry of the values that a read finds, and changes nothing else: see {@link Renewal}. */
-    Uni<Reply> renew(RoutingContext http, Key key, RequestContext requestContext) {
+    Uni<Reply> renew(RoutingContext http, KvRequest request, RequestContext requestContext) {
+        Key key = request.key();
         TableBucketGuard.refuseChange(key);
-        HttpServerRequest request = http.request();
-        MultiMap headers = request.headers();
         // A client that sends a body wants to change the value, which a renewal does not do.
         Uni<Bytes> nothing = RequestBody.readEmpty(
                 http,
@@ -208,18 +205,27 @@ public final class KvWrites {
                                         + ", so no part of a value can be changed")
                         .withHint(DocumentWrites.howToAllowChanges(key.bucket()))
                         .withOutcome(Problem.FAILED));
+        // A renewal reveals whether the key exists, so it needs the read permission. The access filter misses that if
+        // the empty body comes in chunks, because the request then looks like a change.
+        return renew(
+                request,
+                requestContext,
+                nothing.invoke(() -> Client.check(http, key.bucket(), key.name(), Permission.READ)));
+    }
+
+    /** @param admitted completes once the request has turned out to have no body, and to be allowed */
+    Uni<Reply> renew(KvRequest request, RequestContext requestContext, Uni<?> admitted) {
+        Key key = request.key();
+        MultiMap headers = request.headers();
         Conditions conditions = Conditions.of(headers);
         int bucketTtl = buckets.properties(key.bucket()).ttlSeconds();
         RequestOptions options = RequestOptionsParser.parse(
                         request.query(), buckets.properties(key.bucket()), buckets.quorumLimit(), null)
                 .withTtlSeconds(ContentHeaders.renewedTtl(headers, bucketTtl));
         long beganNanos = requestContext.nanoTime();
-        // A renewal reveals whether the key exists, so it needs the read permission. The access filter misses that if
-        // the empty body comes in chunks, because the request then looks like a change.
-        return nothing.invoke(() -> Client.check(http, key.bucket(), key.name(), Permission.READ))
-                .chain(none -> requestContext.get(new GetCommand(key, options)))
+        return admitted.chain(none -> requestContext.get(new GetCommand(key, options)))
                 .chain(outcome -> {
-                    Reply found = KvReplies.renewable(outcome, key, KeyPathFilter.uri(http), contexts);
+                    Reply found = KvReplies.renewable(outcome, key, request.uri(), contexts);
                     if (!(outcome instanceof GetOutcome.Read read) || found.ending() != Reply.Ending.OK) {
                         return Uni.createFrom().item(found);
                     }
@@ -233,7 +239,7 @@ public final class KvWrites {
                             ? documents.renew(key, read, conditions, left, headers, requestContext)
                             : requestContext.renew(new Renewal(key, read.replicaState(), read.fence(), left));
                     return renewed.map(outcomeOfPut ->
-                            KvReplies.renewed(outcomeOfPut, read, isDocument, found, key, KeyPathFilter.uri(http)));
+                            KvReplies.renewed(outcomeOfPut, read, isDocument, found, key, request.uri()));
                 });
     }
 

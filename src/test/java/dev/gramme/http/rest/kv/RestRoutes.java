@@ -58,7 +58,7 @@ public final class RestRoutes {
                         request.apply(http), context, ids.of(null), () -> body(http), KvWrites.noContent())));
         router.patch(ITEM)
                 .handler(answer(http -> http.request().getHeader("Content-Type") == null
-                        ? writes.renew(http, keyOf(http, node), context)
+                        ? writes.renew(http, request.apply(http), context)
                         : documents.patch(request.apply(http), context, () -> body(http))));
         router.delete(ITEM).handler(answer(http -> writes.delete(request.apply(http), context)));
     }

@@ -12,6 +12,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
@@ -21,9 +22,10 @@ import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.settings.NodeConfig;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpMethod;
 import org.jspecify.annotations.Nullable;
 
-/** The production code behind {@code PUT} and {@code DELETE}, for clients without a server, as in the simulator. */
+/** The production code behind writes to {@code /v1/kv}, for clients without a server, as in the simulator. */
 public final class RestWrites {
     private static final String URI = "/v1/kv";
     private static final RestLimits LIMITS =
@@ -45,6 +47,27 @@ public final class RestWrites {
         return of(buckets, contexts).delete(new KvRequest(key, headers, query, null, URI, true, 0), context);
     }
 
+    /** Carries out a {@code PUT}, {@code DELETE} or {@code PATCH}. A patch without a body is a renewal. */
+    public Uni<Reply> send(HttpMethod method, Key key, String query, MultiMap headers, Bytes body) {
+        KvRequest request = new KvRequest(key, headers, query, null, URI, true, 0);
+        return withRefusal(Uni.createFrom().deferred(() -> send(method, request, body)));
+    }
+
+    private Uni<Reply> send(HttpMethod method, KvRequest request, Bytes body) {
+        KvWrites writes = of(buckets, contexts);
+        Uni<Bytes> sent = Uni.createFrom().item(body);
+        if (method.equals(HttpMethod.DELETE)) {
+            return writes.delete(request, context);
+        }
+        if (method.equals(HttpMethod.PUT)) {
+            Bytes idempotencyKey = new IdempotencyKeys().of(request.headers().get(IdempotencyKeys.HEADER));
+            return writes.put(request, context, idempotencyKey, () -> sent, KvWrites.noContent());
+        }
+        return body.isEmpty()
+                ? writes.renew(request, context, sent)
+                : writes.documents().patch(request, context, () -> sent);
+    }
+
     static KvWrites of(Buckets buckets, VectorClocks contexts) {
         IdempotencyKeys keys = new IdempotencyKeys();
         return new KvWrites(buckets, contexts, LIMITS, keys, new DocumentWrites(buckets, contexts, LIMITS, keys));
@@ -63,8 +86,11 @@ public final class RestWrites {
         PutCommand command = new PutCommand(key, CausalContext.EMPTY, 0, content, options);
         ConditionalWrite write =
                 new ConditionalWrite(context, buckets, contexts, Conditions.of(conditions), URI, KvWrites.noContent());
-        return (conditions.isEmpty() ? write.put(command) : write.check(command, write::put))
-                .onFailure(ProblemException.class)
+        return withRefusal(conditions.isEmpty() ? write.put(command) : write.check(command, write::put));
+    }
+
+    private static Uni<Reply> withRefusal(Uni<Reply> reply) {
+        return reply.onFailure(ProblemException.class)
                 .recoverWithItem(refused -> ProblemReply.of(((ProblemException) refused).problem(), URI));
     }
 

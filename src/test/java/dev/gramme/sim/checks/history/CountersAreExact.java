@@ -19,8 +19,7 @@ import java.util.stream.LongStream;
  * have added whose names are there too. All operations of one change take effect together, and so a read that has only
  * the name or only the increment is also wrong.
  *
- * <p>Reads are skipped if a client has written back a count whose increments its node could not reach ({@link
- * Documents#recordPartlyKnown}).
+ * <p>A read is skipped if it shows a put that may have rewritten the count ({@link Rewrites}).
  *
  * <p>The count may be off by the amounts of {@link RepeatedChanges}. It may also keep an increment whose removal was
  * forgotten before the increment arrived, or all that an uninformed delete had read, if that sum was forgotten before
@@ -31,13 +30,11 @@ public final class CountersAreExact implements Checker {
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
         for (Documents.Shown shown : history.documents().shown()) {
-            if (shown.content().changes().stream()
-                    .mapToObj(history.documents()::change)
-                    .anyMatch(history.documents()::isPartlyKnown)) {
-                history.tally().excused(getClass(), Excuse.UNINFORMED_WRITE);
+            Excuse rewritten = Rewrites.in(shown.read(), history)
+                    .excuse(put -> shown.content().items().contains(put.write().name()));
+            if (!history.tally().judges(getClass(), rewritten)) {
                 continue;
             }
-            history.tally().judged(getClass());
             long expected = shown.content().changes().stream()
                     .mapToLong(number -> history.documents().change(number).amount())
                     .sum();
@@ -58,7 +55,8 @@ public final class CountersAreExact implements Checker {
         }
         boolean isSumKept = history.documents().changesOf(shown.read().key()).stream()
                 .filter(change -> change.kind() == DocumentChange.Kind.DELETE)
-                .filter(history.documents()::isPartlyKnown)
+                .filter(delete -> history.storedDocuments()
+                        .isUninformed(delete, shown.read().answeredNanos()))
                 .flatMapToLong(delete -> forgottenSums(delete, shown, history))
                 .anyMatch(sum -> errors.contains(error - sum));
         if (isSumKept) {
@@ -105,7 +103,8 @@ public final class CountersAreExact implements Checker {
         Forgetting forgetting = history.ledger().forgetting();
         String name = increment.write().name();
         return history.documents().changesOf(read.key()).stream()
-                .filter(removal -> history.documents().isPartlyKnown(removal) && removal.hasSeen(increment))
+                .filter(removal -> removal.hasSeen(increment)
+                        && history.storedDocuments().isUninformed(removal, read.answeredNanos()))
                 .map(removal -> removal.write().name())
                 .anyMatch(removal -> forgetting.isForgottenBefore(read.key(), removal, name, read.answeredNanos()));
     }

@@ -1,5 +1,7 @@
 package dev.gramme.sim.checks.history;
 
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.TimeToLive;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.DocumentChange;
 import dev.gramme.sim.history.DocumentChange.Kind;
@@ -14,6 +16,7 @@ import java.util.List;
 /**
  * Checks documents that a put has created, and that nothing but an expiry removes from. An addition does not keep the
  * put's content beyond its time to live. If an addition survives a forced expiry, so does all that its client had read.
+ * No document lives forever if all its changes had a time to live.
  */
 public final class DocumentsExpireWhole implements Checker {
     @Override
@@ -22,6 +25,9 @@ public final class DocumentsExpireWhole implements Checker {
         for (Documents.Shown shown : history.documents().shown()) {
             List<DocumentChange> changes =
                     history.documents().changesOf(shown.read().key());
+            if (changes.stream().allMatch(DocumentsExpireWhole::expires) && showsImmortal(shown.read())) {
+                found.add(shown.read().describe() + " shows a document that never expires: " + shown.content());
+            }
             if (changes.isEmpty() || changes.getFirst().kind() != Kind.PUT) {
                 continue;
             }
@@ -47,6 +53,16 @@ public final class DocumentsExpireWhole implements Checker {
             }
         }
         return found;
+    }
+
+    private static boolean expires(DocumentChange change) {
+        return change.write().ttlSeconds() > 0 && change.write().ttlSeconds() != TimeToLive.UNLIMITED;
+    }
+
+    private static boolean showsImmortal(Read read) {
+        return read.outcome() instanceof GetOutcome.Read answer
+                && answer.visible().values().stream()
+                        .anyMatch(value -> value.content().expiresMillis() == 0);
     }
 
     private static boolean isAdditionOrExpiryAfter(DocumentChange put, DocumentChange change) {

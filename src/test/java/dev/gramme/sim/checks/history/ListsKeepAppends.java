@@ -5,56 +5,69 @@ import dev.gramme.sim.history.Documents;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Read;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Checks that the list in each read of a document has exactly the appends whose names are in the set, which {@link
  * ChangesStay} checks. Each is there once, its elements are together and in order, and it follows the appends that it
  * has seen.
  *
- * <p>A put that has written the list anew ({@link Documents#recordPartlyKnown}) may hide another one. Reads that may
- * show such a put are skipped, but the last reads must still have no append twice or out of order.
+ * <p>A put that has rewritten the list may hide another one, or outlive a delete. So the appends that its client had
+ * read may be there or not. In the last reads, they must still be there at most once, and in order.
  */
 public final class ListsKeepAppends implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
         for (Documents.Shown shown : history.documents().shown()) {
-            List<DocumentChange> changes =
-                    history.documents().changesOf(shown.read().key());
-            boolean isWrittenAnew = changes.stream()
-                    .anyMatch(change -> history.documents().isPartlyKnown(change)
-                            && change.write().beganNanos() < shown.read().answeredNanos());
-            if (isWrittenAnew && !shown.read().isFinal()) {
-                history.tally().excused(getClass(), Excuse.UNINFORMED_WRITE);
-                continue;
+            Read read = shown.read();
+            List<DocumentChange> appends = new ArrayList<>(history.documents().changesOf(read.key()));
+            appends.removeIf(change -> change.kind() != DocumentChange.Kind.APPEND);
+            List<DocumentChange> rewritten = rewritten(appends, read, history);
+            history.tally().judges(getClass(), rewritten.isEmpty() ? null : Excuse.LIST_REWRITTEN);
+            List<String> log = new ArrayList<>(shown.content().log());
+            Set<String> names = new TreeSet<>(shown.content().items());
+            for (DocumentChange append : rewritten) {
+                if (!read.isFinal()) {
+                    removeAll(append.appended(), log);
+                }
+                names.remove(append.write().name());
+                names.addAll(log.stream().filter(append.write().name()::equals).toList());
             }
-            history.tally().judged(getClass());
-            List<String> log = shown.content().log();
-            Collection<String> names = isWrittenAnew ? log : shown.content().items();
-            List<DocumentChange> appends = changes.stream()
-                    .filter(change -> change.kind() == DocumentChange.Kind.APPEND)
-                    .toList();
             if (fault(log, names, appends).isPresent()) {
-                List<String> rest = new ArrayList<>(log);
-                List<DocumentChange> judged = new ArrayList<>();
-                for (DocumentChange append : appends) {
-                    if (RepeatedChanges.excuses(getClass(), append, shown.read(), history)) {
-                        removeAll(append.appended(), rest);
-                    } else {
-                        judged.add(append);
+                for (DocumentChange append : List.copyOf(appends)) {
+                    if (RepeatedChanges.excuses(getClass(), append, read, history)) {
+                        removeAll(append.appended(), log);
+                        appends.remove(append);
                     }
                 }
-                fault(rest, names, judged)
-                        .ifPresent(fault -> found.add(shown.read().describe() + fault));
+                fault(log, names, appends).ifPresent(fault -> found.add(read.describe() + fault));
             }
         }
         return found;
+    }
+
+    private static List<DocumentChange> rewritten(List<DocumentChange> appends, Read read, History history) {
+        if (appends.isEmpty()) {
+            return List.of();
+        }
+        Rewrites rewrites = Rewrites.in(read, history);
+        List<DocumentChange> writes = history.documents().changesOf(read.key()).stream()
+                .filter(write -> rewrites.has(write)
+                        || (write.kind() == DocumentChange.Kind.PUT
+                                && history.storedDocuments().isUninformed(write, read.answeredNanos())))
+                .toList();
+        return appends.stream()
+                .filter(append -> writes.stream().anyMatch(write -> write.hasSeen(append)))
+                .toList();
     }
 
     private static void removeAll(List<String> elements, List<String> log) {

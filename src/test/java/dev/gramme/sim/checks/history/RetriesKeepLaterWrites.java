@@ -1,7 +1,10 @@
 package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
@@ -16,73 +19,67 @@ import org.jspecify.annotations.Nullable;
  * Checks last-write-wins buckets: the retry of an acknowledged write never beats a write that was acknowledged after
  * it. Clients retry such a write when the first answer gets lost.
  *
- * <p>This holds for retries that reach the node that made the first version, while that node remembers the idempotency
- * key and has lost no data. A node that has not heard of the write carries the retry out as a new write with a new
- * time.
+ * <p>This holds for retries that reach the node that made the first version or an owner that has received it, while that
+ * node remembers the idempotency key and has lost no data. A node that has not heard of the write carries the retry out
+ * as a new write with a new time.
  */
 public final class RetriesKeepLaterWrites implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
 
-        for (FinalState finalState : finalStates) {
-            if (finalState.lastWriteWins()) {
-                finalState.merged().siblings().forEach(last -> check(last, finalState, history, found));
+        for (Write write : history.writes()) {
+            if (Bucket.isLastWriteWins(write.key()) && write.attempts().size() > 1 && write.acknowledged()) {
+                List<VersionLedger.KnownVersion> versions = history.ledger().ofWrite(write.number());
+                // All other retries have made no version.
+                history.tally().judged(getClass(), Math.max(0, write.attempts().size() - Math.max(1, versions.size())));
+                versions.forEach(version -> check(version, write, history, found));
             }
         }
         return found;
     }
 
-    private static void check(Version last, FinalState finalState, History history, List<String> found) {
-        Write retried = history.writeOf(last);
-        history.tally().judged(RetriesKeepLaterWrites.class, retriedOthers(retried, history));
-        for (Write write : history.writes()) {
-            if (write != retried
-                    && write.key().equals(finalState.key())
-                    && hidesLaterWrite(last, retried, write, history)) {
-                found.add("a retry undid a later write: " + retried + " " + retried.attempts() + " hides " + write + " "
-                        + write.attempts() + ": " + finalState.describe(history));
+    private void check(VersionLedger.KnownVersion retry, Write retried, History history, List<String> found) {
+        for (Write.Attempt first : retried.attempts()) {
+            Write hidden = first.acknowledged() ? hiddenBy(retry, first, history) : null;
+            if (hidden != null && history.tally().judges(getClass(), excuse(first, retry, history))) {
+                found.add("a retry undid a later write: " + retry + " " + retried.attempts() + " hides " + hidden + " "
+                        + hidden.attempts());
             }
         }
     }
 
-    /**
-     * Returns whether {@code write} began after {@code retried} was acknowledged and beat its first version, but loses
-     * to the version that a retry made.
-     */
-    private static boolean hidesLaterWrite(Version last, Write retried, Write write, History history) {
-        return retried.attempts().stream()
-                .filter(Write.Attempt::acknowledged)
-                .filter(first ->
-                        version(first, history).dot().actor() == last.dot().actor())
-                .filter(first -> write.attempts().stream()
+    /** Returns a write that began after the first attempt was acknowledged and beat it, but loses to the retry. */
+    private static @Nullable Write hiddenBy(VersionLedger.KnownVersion retry, Write.Attempt first, History history) {
+        return history.writes().stream()
+                .filter(write -> write.number() != retry.write() && write.key().equals(retry.key()))
+                .filter(write -> write.attempts().stream()
                         .anyMatch(later -> later.acknowledged()
                                 && later.invokedNanos() > first.answeredNanos()
                                 && version(later, history).isLaterThan(version(first, history))
-                                && last.isLaterThan(version(later, history))))
-                .anyMatch(first -> history.tally().judges(RetriesKeepLaterWrites.class, excuse(first, last, history)));
+                                && retry.version().isLaterThan(version(later, history))))
+                .findFirst()
+                .orElse(null);
     }
 
-    /** Counts the key's other writes that were retried after an acknowledgement, and have not won. */
-    private static long retriedOthers(Write winner, History history) {
-        return history.writes().stream()
-                .filter(write -> write != winner && write.key().equals(winner.key()))
-                .filter(write -> write.attempts().stream().anyMatch(a -> a.invokedNanos() >= write.acknowledgedNanos()))
-                .count();
-    }
-
-    private static @Nullable Excuse excuse(Write.Attempt first, Version last, History history) {
-        VersionLedger.KnownVersion retry = history.ledger().require(last.dot());
-        return history.losses()
+    private static @Nullable Excuse excuse(Write.Attempt first, VersionLedger.KnownVersion retry, History history) {
+        Version original = version(first, history);
+        VersionSet held = history.ledger().forgetting().stateBefore(retry);
+        Bytes idempotencyKey = Bytes.utf8(history.writeOf(retry.version()).name());
+        boolean isHeld = held.find(idempotencyKey) != null || held.replaced().find(idempotencyKey) != null;
+        if (!isHeld && original.dot().actor() != retry.version().dot().actor()) {
+            return Excuse.ORDERED_BY_CLOCKS;
+        }
+        boolean isLost = !isHeld
+                && history.losses()
                                 .excuseForMissing(
                                         Holdings.withKey(retry.key()),
                                         1,
                                         first.invokedNanos(),
                                         first.answeredNanos(),
                                         retry.atNanos())
-                        != null
-                ? Excuse.RETRY_FORGOTTEN
-                : history.ledger().forgetting().excuseForRetry(version(first, history), retry);
+                        != null;
+        return isLost ? Excuse.RETRY_FORGOTTEN : history.ledger().forgetting().excuseForRetry(original, retry);
     }
 
     private static Version version(Write.Attempt attempt, History history) {

@@ -2,31 +2,68 @@ package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.sim.history.DocumentChange;
+import dev.gramme.sim.history.DocumentChange.Kind;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
-/** Checks that no node blames a put, a delete or a document's addition that has nothing wrong with it. */
+/** Checks that no node blames a put, a delete or a change of a document that has nothing wrong with it. */
 public final class ValidWritesAreAccepted implements Checker {
     private static final int MANY_SIBLINGS = 32;
+    private static final int MAX_ALTERNATING_SAVES = 128;
 
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
-        Stream.concat(history.writes().stream(), history.documents().additions())
-                .forEach(write -> {
-                    history.tally().judged(getClass());
-                    for (Write.Attempt attempt : write.attempts()) {
-                        if (attempt.outcome() instanceof PutOutcome.Failed failed
-                                && isWrong(failed.failure(), write, history)) {
-                            found.add(write + " of " + write.key() + " was refused: " + attempt);
-                        }
-                    }
-                });
+        for (Write write : history.writes()) {
+            history.tally().judged(getClass());
+            write.attempts().forEach(attempt -> check(write, attempt, history, found));
+        }
+        for (DocumentChange change : history.documents().changes()) {
+            List<Write.Attempt> attempts = new ArrayList<>(change.write().attempts());
+            boolean isOutdated = attempts.removeIf(attempt -> isRefusedAsOutdated(change, attempt, history));
+            history.tally().judges(getClass(), isOutdated ? Excuse.MEMORY_EXCEEDED : null);
+            attempts.removeIf(attempt -> hasFailedCondition(change, attempt, history));
+            attempts.forEach(attempt -> check(change.write(), attempt, history, found));
+        }
         return found;
+    }
+
+    private static void check(Write write, Write.Attempt attempt, History history, List<String> found) {
+        if (attempt.outcome() instanceof PutOutcome.Failed failed && isWrong(failed.failure(), write, history)) {
+            found.add(write + " of " + write.key() + " was refused: " + attempt);
+        }
+    }
+
+    /** A put or delete gets 409 if the document no longer remembers all changes since its context. */
+    private static boolean isRefusedAsOutdated(DocumentChange change, Write.Attempt attempt, History history) {
+        return (change.kind() == Kind.PUT || change.kind() == Kind.DELETE)
+                && hasFailed(attempt, Failure.CHANGE_REFUSED)
+                && change.write().contexts().stream()
+                        .anyMatch(context -> context.ranges().size() > MAX_ALTERNATING_SAVES
+                                || (!context.isEmpty()
+                                        && history.storedDocuments()
+                                                .isOutdated(change.write().key(), context, attempt.answeredNanos())));
+    }
+
+    /** A renewal needs a document, and a forced expiry one that has not changed since its read. */
+    private static boolean hasFailedCondition(DocumentChange change, Write.Attempt attempt, History history) {
+        Write write = change.write();
+        if (change.kind() == Kind.EXPIRE) {
+            return hasFailed(attempt, Failure.CHANGE_REFUSED)
+                    && history.storedDocuments()
+                            .versionsOf(write.key())
+                            .anyMatch(version -> !write.seen().context().covers(version.dot()));
+        }
+        return change.kind() == Kind.RENEW && hasFailed(attempt, Failure.CONDITION_FAILED);
+    }
+
+    private static boolean hasFailed(Write.Attempt attempt, Failure failure) {
+        return attempt.outcome() instanceof PutOutcome.Failed failed && failed.failure() == failure;
     }
 
     private static boolean isWrong(Failure failure, Write write, History history) {

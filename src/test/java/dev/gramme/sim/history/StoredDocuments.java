@@ -1,0 +1,165 @@
+package dev.gramme.sim.history;
+
+import dev.gramme.model.document.DocumentLog;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Version;
+import dev.gramme.sim.engine.SimClock;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.DocumentChange.Kind;
+import dev.gramme.sim.history.KeyMemory.Birth;
+import dev.gramme.sim.history.KeyMemory.Copy;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides from the versions of documents that nodes have stored whether a read may show a change inexactly.
+ *
+ * <p>A put or delete is <em>uninformed</em> if its node lacked some of what its client had read. It then rewrites every
+ * field. A version that has both the write and all that its client had read has <em>settled</em> it, and must be exact.
+ */
+public final class StoredDocuments {
+    private final Documents documents;
+    private final Forgetting forgetting;
+    private final PurgedStates purged;
+    private final NodeTimes times;
+
+    StoredDocuments(Documents documents, Forgetting forgetting, PurgedStates purged, NodeTimes times) {
+        this.documents = documents;
+        this.forgetting = forgetting;
+        this.purged = purged;
+        this.times = times;
+    }
+
+    public Stream<Version> versionsOf(Key key) {
+        return forgetting.memoryOf(key).births().stream().map(Birth::version);
+    }
+
+    /** Returns whether some node had dropped a change from the document's log that this context does not cover. */
+    public boolean isOutdated(Key key, CausalContext context, long untilNanos) {
+        KeyMemory memory = forgetting.memoryOf(key);
+        return memory.births().stream()
+                .anyMatch(birth -> birth.atNanos() <= untilNanos
+                        && !context.covers(memory.logOf(birth).forgotten()));
+    }
+
+    public boolean isUninformed(DocumentChange change, long untilNanos) {
+        KeyMemory memory = forgetting.memoryOf(change.write().key());
+        return replacesOwnRead(change)
+                && copiesOf(change, untilNanos).stream()
+                        .anyMatch(
+                                copy -> memory.logOf(copy.birth()).uninformed().contains(copy.dot()));
+    }
+
+    /** Returns why the read may show fields that a put or delete has not edited as its client had read them; else null. */
+    public @Nullable Excuse excuseForRewriting(DocumentChange change, Read read) {
+        List<Copy> copies = replacesOwnRead(change) ? copiesOf(change, read.answeredNanos()) : List.of();
+        if (copies.isEmpty() || !(read.outcome() instanceof GetOutcome.Read answer)) {
+            return null;
+        }
+        boolean isUninformed = isUninformed(change, read.answeredNanos());
+        if (isUninformed && isUnsettledIn(answer.replicaState().context(), change, copies)) {
+            return Excuse.UNINFORMED_WRITE;
+        }
+        if (isUninformed && isForgottenUnsettled(change, copies, read.answeredNanos())) {
+            return Excuse.MEMORY_EXCEEDED;
+        }
+        // An uninformed write is compared with what its client had read only when it is settled.
+        long comparedNanos = isUninformed
+                ? read.answeredNanos()
+                : copies.stream()
+                        .mapToLong(copy -> copy.birth().atNanos())
+                        .max()
+                        .orElseThrow();
+        return excuseForStartingAnew(change, comparedNanos);
+    }
+
+    /** A put writes a new document if the one that its client had read has expired, or was deleted and purged. */
+    private @Nullable Excuse excuseForStartingAnew(DocumentChange put, long untilNanos) {
+        Key key = put.write().key();
+        List<DocumentChange> kept = documents.changesOf(key).stream()
+                .filter(other -> put.kept().contains(other.write().name()))
+                .toList();
+        if (kept.stream().anyMatch(other -> mayHaveExpired(other, untilNanos))) {
+            return Excuse.DOCUMENT_EXPIRED;
+        }
+        boolean isPurged = purged.versions(key, untilNanos).stream()
+                .map(tombstone -> DocumentLog.of(tombstone).context())
+                .anyMatch(gone -> kept.stream().anyMatch(other -> hasAny(gone, copiesOf(other, untilNanos))));
+        return isPurged ? Excuse.RETRY_FORGOTTEN : null;
+    }
+
+    private static boolean replacesOwnRead(DocumentChange change) {
+        return (change.kind() == Kind.PUT || change.kind() == Kind.DELETE)
+                && change.write().hasOwnContext();
+    }
+
+    private static boolean isUnsettledIn(CausalContext state, DocumentChange write, List<Copy> copies) {
+        return hasAny(state, copies) && !state.covers(write.write().seen().context());
+    }
+
+    /**
+     * Whether the write has not been settled within the retry window: a version had forgotten a change that its client
+     * had not read, although that version or a concurrent one had yet to settle it.
+     */
+    private boolean isForgottenUnsettled(DocumentChange write, List<Copy> copies, long untilNanos) {
+        KeyMemory memory = forgetting.memoryOf(write.write().key());
+        CausalContext seen = write.write().seen().context();
+        List<Birth> births = memory.births().stream()
+                .filter(birth -> birth.atNanos() <= untilNanos)
+                .toList();
+        List<Birth> unsettled = births.stream()
+                .filter(birth ->
+                        !copies.stream().allMatch(copy -> birth.received().covers(copy.dot()))
+                                || !birth.received().covers(seen))
+                .toList();
+        return births.stream()
+                .filter(birth -> !seen.covers(memory.logOf(birth).forgotten()))
+                .anyMatch(birth -> unsettled.stream()
+                        .map(other -> other.version().dot())
+                        .anyMatch(other -> other.equals(birth.version().dot())
+                                || !birth.received().covers(other)));
+    }
+
+    /**
+     * Returns whether some node may have seen a version with this change as expired by this time. That includes an
+     * uninformed put whose client had read the change, because it has rewritten it.
+     */
+    public boolean mayHaveExpired(DocumentChange change, long untilNanos) {
+        Key key = change.write().key();
+        List<DocumentChange> all = documents.changesOf(key);
+        if (all.stream().allMatch(each -> each.write().ttlSeconds() == 0)) {
+            return false;
+        }
+        List<Copy> copies = all.stream()
+                .filter(each -> each.equals(change) || (each.hasSeen(change) && isUninformed(each, untilNanos)))
+                .flatMap(each -> copiesOf(each, untilNanos).stream())
+                .toList();
+        KeyMemory memory = forgetting.memoryOf(key);
+        return memory.births().stream()
+                .filter(birth -> birth.atNanos() <= untilNanos
+                        && birth.version().content().expiresMillis() != 0
+                        && hasAny(memory.logOf(birth).context(), copies))
+                .anyMatch(birth -> mayHaveExpired(birth, untilNanos));
+    }
+
+    private boolean mayHaveExpired(Birth version, long untilNanos) {
+        long leftMillis = SimClock.elapsedMillisAt(version.version().content().expiresMillis())
+                - untilNanos / Timeline.MILLI
+                - NodeTimes.ROUNDING_MILLIS;
+        return leftMillis <= 0
+                || times.during(null, version.atNanos(), untilNanos).anyMatch(time -> time.aheadMillis() >= leftMillis);
+    }
+
+    private List<Copy> copiesOf(DocumentChange change, long untilNanos) {
+        return forgetting.memoryOf(change.write().key()).copiesOf(change.write().name()).stream()
+                .filter(copy -> copy.birth().atNanos() <= untilNanos)
+                .toList();
+    }
+
+    private static boolean hasAny(CausalContext context, List<Copy> copies) {
+        return copies.stream().map(Copy::dot).anyMatch(context::covers);
+    }
+}
