@@ -94,8 +94,11 @@ final class DataMessageHandler {
 
     void received(NodeId from, Message message, EventContext context, PlaneEffects out) {
         switch (message) {
-            case Message.Requests requests ->
+            case Message.Requests requests -> {
+                replica.batchBegins(
+                        requests.all().stream().map(Message.KeyRequest::key).toList());
                 coordinator.together(() -> requests.all().forEach(each -> received(from, each, context, out)));
+            }
             case Message.KeyRequest request -> {
                 if (!coordinator.isDuplicate(from, request)
                         && ringAccess.admits(from, request, context.cluster().view(), out)

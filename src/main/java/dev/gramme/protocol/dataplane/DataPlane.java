@@ -204,8 +204,11 @@ public final class DataPlane {
                 parts.writerDelay.putBegins(put.request(), put.command(), context);
                 parts.coordinator.put(put.request(), put.command(), context);
             }
-            case DataEvent.PutTogether batch ->
+            case DataEvent.PutTogether batch -> {
+                parts.replica.batchBegins(
+                        batch.puts().stream().map(put -> put.command().key()).toList());
                 parts.coordinator.together(() -> batch.puts().forEach(put -> dispatch(put, context, out)));
+            }
             case DataEvent.Renew renew -> parts.coordinator.renew(renew.request(), renew.renewal(), context);
             case DataEvent.Get get -> parts.coordinator.get(get.request(), get.command(), context);
             case DataEvent.ListPage list -> {

@@ -101,6 +101,7 @@ public final class PeerRequestHandler {
         Effects out = event.out();
         out.count(MetricEvent.REPLICA_WRITE);
         try {
+            replica.batchCheck().beforeWrite(message.key(), message.hintFor() != null, event.cluster());
             VersionSet state = stateOf(message, event.cluster());
             if (state == null) {
                 out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.LACKS_BASE));

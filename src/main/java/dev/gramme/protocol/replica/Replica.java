@@ -66,6 +66,7 @@ public final class Replica implements LocalReplica {
     private final VersionMinter minter;
     private final VersionWriter versionWriter;
     private final ListResponder listResponder;
+    private final BatchReadCheck batchCheck;
 
     public Replica(
             NodeId self,
@@ -85,6 +86,7 @@ public final class Replica implements LocalReplica {
         this.minter = new VersionMinter(dots, clock, currentRunDots);
         this.versionWriter = new VersionWriter(stateView, hints, stateMerger, minter, new DocumentWriter(minter));
         this.listResponder = new ListResponder(self, store, stateView, dots, incompletePartitions, sortedViews);
+        this.batchCheck = new BatchReadCheck(self, store, stateView);
     }
 
     /** Returns the states of this replica, with the writes that are not durable yet. */
@@ -109,6 +111,16 @@ public final class Replica implements LocalReplica {
     /** Call this before each event: see {@link PendingStateView}. */
     public void eventBegins() {
         stateView.eventBegins();
+        batchCheck.begin(List.of());
+    }
+
+    /** Announces that the current event writes these records of one key, so that a read error refuses all of them. */
+    public void batchBegins(List<Key> records) {
+        batchCheck.begin(records);
+    }
+
+    BatchReadCheck batchCheck() {
+        return batchCheck;
     }
 
     /** The keys for which this replica has created a version in this run. */
@@ -205,6 +217,7 @@ public final class Replica implements LocalReplica {
             ClientWrite write, int partition, @Nullable NodeId hintFor, List<NodeId> unserved, EventContext event) {
         WriteTarget target = new WriteTarget(partition, write.key(), hintFor, unserved);
         try {
+            batchCheck.beforeWrite(write.key(), hintFor != null || !unserved.isEmpty(), event.cluster());
             return switch (write) {
                 case PutCommand put -> put(put, target, event);
                 case SharedChange shared ->

@@ -56,6 +56,9 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     /** The keys that are not in memory. While there are any, pages are read off the loop too. */
     public final Set<Key> onDisk = new HashSet<>();
 
+    /** Those of {@link #onDisk} that lie on a bad sector. */
+    final Set<Key> unreadable = new HashSet<>();
+
     /** Whether the hints can't be read for now. */
     public boolean hintsUnreadable;
     /** Whether a crash may bring back dropped hints, as before a checkpoint. */
@@ -142,7 +145,7 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
 
     @Override
     public VersionSet read(int partition, Key key) {
-        if (broken) {
+        if (broken || unreadable.contains(key)) {
             throw new StoreBrokenException("broken by the test");
         }
         return owned.getOrDefault(key, VersionSet.EMPTY);
