@@ -20,6 +20,9 @@ import java.util.stream.IntStream;
  * or is cancelled, because former owners drop their outboxes. A crash in the moment before the catalogue has the
  * request leaves the work to the routine check.
  *
+ * <p>Members with an older version can't take a request, and the upgrade restarts the node that waits to make one. So a
+ * check is also due when the last of them is upgraded.
+ *
  * <p>A check is also due when a former member has handed off entries, perhaps long after the ring change. They may
  * belong to a state that the present owners of the value never had, and so never undo. A restart before the handoff has
  * fallen quiet leaves this check to the routine one too.
@@ -79,6 +82,7 @@ public final class IndexCheckTrigger {
             isDue = true;
         }
         ClusterView view = event.cluster().view();
+        isDue |= watchesRing && !view.noneLacks(Formats.TAGGED_PROPERTIES);
         if (!isDue || !view.serves(self)) {
             return;
         }

@@ -182,6 +182,16 @@ class RequestedChecksTest {
         assertThat(requests(Formats.TAGGED_PROPERTIES)).isOne();
     }
 
+    @Test
+    void a_check_that_the_upgrade_has_interrupted_is_requested_after_it() {
+        nodes.disks.get(node).losses.markIncomplete(0);
+        nodes.sleep(2_000);
+        restartAll();
+
+        assertThat(requests(Formats.TAGGED_PROPERTIES - 1)).isZero();
+        assertThat(requests(Formats.TAGGED_PROPERTIES)).isOne();
+    }
+
     private Key entryWithoutValue() {
         Content value = Content.value(Bytes.utf8("{\"town\":\"Ulm\"}"), "application/json");
         VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(new Dot(7, 1), createdTime, value));
