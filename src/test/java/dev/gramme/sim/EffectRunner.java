@@ -17,6 +17,7 @@ import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.sim.history.Holdings;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
@@ -108,6 +109,16 @@ final class EffectRunner {
         if (isRolledBack) {
             process.note(write);
             cluster.rollbacks().noticed(node.id());
+            boolean isRingChanging =
+                    cluster.serving().stream().anyMatch(any -> any.topology().target() != null);
+            cluster.history()
+                    .losses()
+                    .rollbacks()
+                    .noticed(
+                            node.id(),
+                            cluster.rings().settled().version(),
+                            isRingChanging,
+                            cluster.timeline().nowNanos());
             node.dots().renewActor();
             node.dots().renewHintActor();
             incompletePartitions.markAllIncomplete(0);
@@ -160,6 +171,12 @@ final class EffectRunner {
         ClusterView before = view;
         ClusterView next = cluster.olderVersions().seenBy(node.id(), published);
         view = next;
+        if (next.isDiskChecked()) {
+            cluster.history()
+                    .losses()
+                    .rollbacks()
+                    .trusted(node.id(), cluster.timeline().nowNanos());
+        }
         Topology now = next.topology();
         if (!now.equals(before.topology())) {
             process.note(now);
@@ -260,13 +277,17 @@ final class EffectRunner {
         if (!mustDiscard) {
             cluster.ringChangeRules().checkDroppedHints(node, process.topologyOf(loop), persist.mutations());
         }
-        if (persist.mutations().stream().anyMatch(Mutation.QuarantinePartition.class::isInstance)) {
-            cluster.history()
-                    .losses()
-                    .recordQuarantine(
-                            node.id(),
-                            process.startedNanos(),
-                            cluster.timeline().nowNanos());
+        for (Mutation mutation : persist.mutations()) {
+            if (mutation instanceof Mutation.QuarantinePartition) {
+                Holdings held = node.disk().holdings(partition -> partition == mutation.partition());
+                cluster.history()
+                        .losses()
+                        .recordQuarantine(
+                                node.id(),
+                                held,
+                                process.startedNanos(),
+                                cluster.timeline().nowNanos());
+            }
         }
         boolean accepted = node.disk()
                 .append(

@@ -149,7 +149,7 @@ public final class SimCluster {
         this.history = new History(scenario.replicas(), scenario.maxUnsyncedNanos());
         Randomness shape = random.fork("shape");
         this.pool = new NodePool(this, shape);
-        history.losses().inspectDisksWith(id -> node(id).disk().holdings(partition -> true));
+        history.losses().inspectDisksWith(new InspectedDisks(this));
         this.backups = new BackupSchedule(this);
         this.sites = new SimSites(this);
         this.statefulSet = scenario.hasPods() ? new SimStatefulSet(this) : null;

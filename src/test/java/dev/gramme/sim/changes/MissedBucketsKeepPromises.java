@@ -93,7 +93,8 @@ public final class MissedBucketsKeepPromises {
         }
         History history = cluster.history();
         Excuse ofOneCopy = history.losses().excuseForMissing(1, beganNanos, Long.MAX_VALUE, Long.MAX_VALUE);
-        Excuse ofVotes = history.losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null;
+        Excuse ofVotes =
+                history.losses().excuseForStrongBuckets(ChangeStream.PAGES, Bucket.LATE_STRONG, Bucket.LATE_HISTORY);
         writtenAlone.forEach((dot, key) -> {
             Key copy = StrayWrites.keyOfCopy(key, dot, cluster.rings().settled());
             if (isBroken(published.contains(dot) || !storedDots(copy).isEmpty(), ofOneCopy)) {

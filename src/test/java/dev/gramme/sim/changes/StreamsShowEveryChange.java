@@ -24,7 +24,6 @@ import dev.gramme.sim.Feature;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
-import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Losses;
 import java.util.ArrayList;
@@ -63,6 +62,7 @@ public final class StreamsShowEveryChange {
     private record Seen(Key key, Object change) {}
 
     private final SimCluster cluster;
+    private final String bucket;
     private final boolean isStrong;
     private final boolean isHistory;
 
@@ -84,6 +84,7 @@ public final class StreamsShowEveryChange {
 
     StreamsShowEveryChange(SimCluster cluster, ConflictPolicy policy, ChangeStream stream) {
         this.cluster = cluster;
+        this.bucket = Bucket.streamed(policy);
         this.isStrong = policy == ConflictPolicy.STRONG;
         this.isHistory = stream.isHistory();
         this.excusedNanos = new long[stream.shards()];
@@ -187,7 +188,7 @@ public final class StreamsShowEveryChange {
     private boolean judges() {
         return cluster.history()
                 .tally()
-                .judges(getClass(), cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
+                .judges(getClass(), cluster.history().losses().excuseForStrongBuckets(ChangeStream.PAGES, bucket));
     }
 
     private int copiesOf(Acknowledged write) {

@@ -79,7 +79,7 @@ public final class CatalogueKeepsChanges {
                     .ifPresent(findings::add);
         }
         for (TableAgreement.Agreed change : tableChanges) {
-            judge(violation(change, all), history.losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null, history)
+            judge(violation(change, all), history.losses().excuseForStrongBuckets(Catalogue.AGREEMENTS), history)
                     .ifPresent(findings::add);
         }
         return findings;

@@ -13,8 +13,7 @@ import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.index.IndexCursor;
 import dev.gramme.protocol.index.IndexQuery;
@@ -26,7 +25,6 @@ import dev.gramme.sim.clients.IndexedBucket;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
-import dev.gramme.sim.history.Losses;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -38,11 +36,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that each index of a healed cluster is built, and lists exactly the values that have its fields, in their
- * order, at every owner. Nothing may be left of a dropped index. The nodes must achieve that without an operator.
+ * order, at every owner. Nothing may be left of a dropped index. The nodes must achieve that without an operator,
+ * unless a rollback has stayed unnoticed.
  */
 public final class IndexesEqualTheirValues {
     private static final long LIMIT_NANOS = 60 * Timeline.SECOND;
@@ -67,29 +65,16 @@ public final class IndexesEqualTheirValues {
         Timeline timeline = cluster.timeline();
         long deadline = timeline.nowNanos() + LIMIT_NANOS;
         List<String> remaining = remaining();
+        if (!wrongEntries.isEmpty() && cluster.history().losses().rollbacks().isAnyUnnoticed()) {
+            // No node knows that a check is due, so the manual tells the operator to start one.
+            wrongEntries.forEach(wrong -> cluster.history().tally().excused(getClass(), Excuse.COPIES_LOST));
+            cluster.serving().forEach(process -> process.postToDataPlanes(new DataEvent.RepairNow(null)));
+        }
         while (!(remaining.isEmpty() && wrongEntries.isEmpty()) && timeline.nowNanos() < deadline) {
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND / 2);
             remaining = remaining();
         }
-        return Stream.concat(
-                        remaining.stream(),
-                        wrongEntries.stream()
-                                .filter(wrong -> cluster.history().tally().judges(getClass(), excuse())))
-                .toList();
-    }
-
-    /** Returns why no node may have requested the check that a wrong entry needs. */
-    private @Nullable Excuse excuse() {
-        Losses losses = cluster.history().losses();
-        if (losses.nodesWith(Losses.Kind.UNWITNESSED_ROLLBACK, 0, Long.MAX_VALUE) > 0) {
-            return Excuse.COPIES_LOST;
-        }
-        boolean mayHaveLostUpdates = losses.anyDiskLost()
-                || losses.maxUnsyncedNanos() > 0
-                || cluster.metricEvents().containsKey(MetricEvent.PARTITION_DROPPED);
-        return mayHaveLostUpdates && cluster.olderVersions().oldestFormatOfRun() < Formats.TAGGED_PROPERTIES
-                ? Excuse.OLDER_MEMBER
-                : null;
+        return Stream.concat(remaining.stream(), wrongEntries.stream()).toList();
     }
 
     /** Finds the {@link #wrongEntries}, and returns what else is amiss. */

@@ -2,6 +2,7 @@ package dev.gramme.sim.checks;
 
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.item.ItemWrites;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.StoredItems;
@@ -13,7 +14,7 @@ import dev.gramme.sim.clients.ItemClient;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Forgetting;
 import dev.gramme.sim.history.History;
-import dev.gramme.sim.history.Holdings;
+import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.history.StrongOperation;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,16 +23,28 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that an item of an always-writable table has each acknowledged update of an {@link ItemClient} once in the
  * end, and none that has failed.
  */
 public final class ItemUpdatesCountOnce {
+    private record Acknowledgement(PutOutcome.Written written, int w, long askedNanos, long answeredNanos) {}
+
     private final SortedMap<Key, List<StrongOperation>> updates = new TreeMap<>();
+    private final SortedMap<String, List<Acknowledgement>> acknowledgements = new TreeMap<>();
 
     public void add(Key key, StrongOperation update) {
         updates.computeIfAbsent(key, first -> new ArrayList<>()).add(update);
+    }
+
+    /** @param w 1 if the node could reach no other */
+    public void acknowledged(
+            StrongOperation update, PutOutcome.Written written, int w, long askedNanos, long nowNanos) {
+        acknowledgements
+                .computeIfAbsent(update.name(), first -> new ArrayList<>())
+                .add(new Acknowledgement(written, w, askedNanos, nowNanos));
     }
 
     /** Call this once the cluster has converged. */
@@ -53,12 +66,8 @@ public final class ItemUpdatesCountOnce {
             for (StrongOperation update : all) {
                 boolean isThere = names.remove(update.name());
                 boolean isLost = !isThere && update.isDecided();
-                // An update is acknowledged with a single copy if its node can reach no other.
-                Excuse excuse = isLost
-                        ? cluster.history()
-                                .losses()
-                                .excuseForLosing(Holdings.withKey(key), 1, update.invokedNanos(), Long.MAX_VALUE)
-                        : null;
+                Excuse excuse =
+                        isLost ? excuseForLosing(key, update, cluster.history().losses()) : null;
                 if (cluster.history().tally().judges(getClass(), excuse)
                         && (isLost || (isThere && !update.mayHaveActed()))) {
                     findings.add(key + " contradicts " + update);
@@ -67,6 +76,18 @@ public final class ItemUpdatesCountOnce {
             names.forEach(strange -> findings.add(key + " has " + strange));
         });
         return findings;
+    }
+
+    private @Nullable Excuse excuseForLosing(Key key, StrongOperation update, Losses losses) {
+        Excuse excuse = null;
+        for (Acknowledgement each : acknowledgements.getOrDefault(update.name(), List.of())) {
+            excuse = losses.excuseForLosing(
+                    key, each.written.dot(), each.written.coordinator(), each.w, each.askedNanos, each.answeredNanos);
+            if (excuse == null) {
+                break;
+            }
+        }
+        return excuse;
     }
 
     /** Whether the item has counted this many updates, apart from further copies of those that it had to forget. */

@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Collects every ring that becomes the settled ring of any node, and checks it: one ring per version, N distinct owners
@@ -22,6 +23,7 @@ public final class SettledRings extends LiveChecker {
 
     private final SimCluster cluster;
     private final SortedMap<Long, Ring> settled = new TreeMap<>();
+    private final SortedMap<Long, Long> replacedNanosByVersion = new TreeMap<>();
 
     public SettledRings(SimCluster cluster) {
         super(cluster.timeline());
@@ -35,6 +37,12 @@ public final class SettledRings extends LiveChecker {
                 : settled.lastEntry().getValue();
     }
 
+    /** Returns the rings that have been the newest one at some moment since then. */
+    public Stream<Ring> since(long nanos) {
+        return settled.values().stream()
+                .filter(ring -> replacedNanosByVersion.getOrDefault(ring.version(), Long.MAX_VALUE) >= nanos);
+    }
+
     /** Records that a node replaces one topology by the next. */
     public void published(SimNode node, Topology before, Topology next) {
         Ring ring = next.settled();
@@ -44,6 +52,9 @@ public final class SettledRings extends LiveChecker {
         if (ring.version() > 0) {
             Ring known = settled.putIfAbsent(ring.version(), ring);
             if (known == null) {
+                settled.headMap(settled.lastKey())
+                        .keySet()
+                        .forEach(older -> replacedNanosByVersion.putIfAbsent(older, nowNanos()));
                 check(ring);
             } else if (known.hash() != ring.hash()) {
                 addFinding("two rings of version " + ring.version() + ": " + known.members() + " and, at " + node.id()

@@ -4,7 +4,6 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.Effect;
@@ -45,8 +44,17 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
     /**
      * @param lateNanos when the reader may give up on silent owners, by its own clock
      * @param able the owners that have been up all the time, and have refused nothing
+     * @param ids of the messages that have asked for the key
+     * @param answers the nodes that have answered those, and the reader, each with whether its copy was complete
      */
-    private record Pending(OwnersCopies copies, int r, long lateNanos, Set<NodeId> able, Set<NodeId> asked) {}
+    private record Pending(
+            OwnersCopies copies,
+            int r,
+            long lateNanos,
+            Set<NodeId> able,
+            Set<NodeId> asked,
+            Set<Long> ids,
+            SortedMap<NodeId, Boolean> answers) {}
 
     private final SimCluster cluster;
 
@@ -86,6 +94,7 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
             }
             if (!reads.isEmpty()) {
                 noteRefusals(event, effects);
+                noteAnswers(event);
                 effects.forEach(this::noteRequests);
                 effects.forEach(this::judgeAnswer);
             }
@@ -99,7 +108,8 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
             int r = options.r() == 0 ? Math.min(2, cluster.bucketQuorum()) : options.r();
             long lateNanos =
                     reader.now().nanos() + Math.min(PATIENCE_MILLIS, options.timeoutMillis() / 2) * Timeline.MILLI;
-            return new Pending(copies, r, lateNanos, able, new TreeSet<>(Set.of(reader.id())));
+            return new Pending(
+                    copies, r, lateNanos, able, new TreeSet<>(Set.of(reader.id())), new TreeSet<>(), new TreeMap<>());
         }
 
         private void noteRefusals(Event event, List<Effect> effects) {
@@ -118,15 +128,36 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
             }
         }
 
+        private void noteAnswers(Event event) {
+            for (Pending read : reads.values()) {
+                int partition = cluster.partitionOf(read.copies.key());
+                read.answers.merge(
+                        reader.id(), !reader.disk().incompletePartitions().isIncomplete(partition), Boolean::logicalOr);
+                if (event instanceof DataEvent.Received(NodeId from, Message.KeyReply received)) {
+                    for (Message.KeyReply reply :
+                            received instanceof Message.Replies bundle ? bundle.all() : List.of(received)) {
+                        if (read.ids.contains(reply.id()) && !isRefusal(reply)) {
+                            boolean isComplete =
+                                    !(reply instanceof Message.ReplicaGetReply got) || got.status() == ReplicaStatus.OK;
+                            read.answers.merge(from, isComplete, Boolean::logicalOr);
+                        }
+                    }
+                }
+            }
+        }
+
         private void disable(Predicate<NodeId> owners) {
             reads.values().forEach(read -> read.able.removeIf(owners));
         }
 
         private void noteRequests(Effect effect) {
-            if (effect instanceof DataEffect.Send send) {
-                reads.values().stream()
-                        .filter(read -> asksFor(send.message(), read.copies.key()))
-                        .forEach(read -> read.asked.add(send.to()));
+            if (effect instanceof DataEffect.Send send && send.message() instanceof Message.ReplicaGet get) {
+                for (Pending read : reads.values()) {
+                    if (get.key().equals(read.copies.key())) {
+                        read.asked.add(send.to());
+                        read.ids.add(get.id());
+                    }
+                }
             }
         }
 
@@ -152,15 +183,9 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
                                 .contains(reply.status());
     }
 
-    private static boolean asksFor(Message message, Key key) {
-        return message instanceof Message.Requests bundle
-                ? bundle.all().stream().anyMatch(part -> asksFor(part, key))
-                : message instanceof Message.ReplicaGet get && get.key().equals(key);
-    }
-
     private void judge(NodeId reader, Pending pending, GetOutcome.Read read) {
         OwnersCopies copies = pending.copies;
-        cluster.denials().answered(copies, read);
+        cluster.denials().answered(copies, read, pending.answers);
         if (read.isUnconfirmedMiss() && copies.deniedBy(read).findAny().isPresent()) {
             cluster.reached(RareCase.OLD_KEY_READ_WITHOUT_OWNERS);
         }

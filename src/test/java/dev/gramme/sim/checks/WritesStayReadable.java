@@ -146,6 +146,7 @@ public final class WritesStayReadable extends LiveChecker {
                                 write.w,
                                 write.askedNanos,
                                 write.answeredNanos,
+                                nowNanos(),
                                 nowNanos()))) {
             return;
         }

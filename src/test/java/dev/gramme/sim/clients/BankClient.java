@@ -72,7 +72,8 @@ public final class BankClient {
         this.timeline = cluster.timeline();
         this.random = cluster.random().fork("bank");
         this.history = new TransactionsAreSerializable(
-                cluster.history().losses()::mayHaveLostVotes, cluster.history().tally());
+                () -> cluster.history().losses().excuseForStrongBuckets(Bucket.STRONG, Catalogue.TRANSACTIONS) != null,
+                cluster.history().tally());
         this.isMain = cluster.workload().equals(Workload.BANK);
         this.accounts = IntStream.range(0, ACCOUNTS)
                 .mapToObj(number -> cluster.key(Bucket.STRONG, "bank", number))

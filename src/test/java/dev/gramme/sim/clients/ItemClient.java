@@ -6,6 +6,8 @@ import dev.gramme.model.item.ItemStep;
 import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.item.ItemWrite.Returned;
 import dev.gramme.model.item.ItemWrites;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Item;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -231,7 +234,14 @@ public final class ItemClient {
                     }
                     then.accept(result);
                 })
-                .run(reply -> run(process, () -> call.begin(hasOlderOwners), reply));
+                .run(reply -> run(
+                        process,
+                        () -> call.begin(hasOlderOwners),
+                        (put, written) -> {
+                            int w = cluster.quorums().leastCopies(put.options());
+                            cluster.itemUpdates().acknowledged(operation, written, w, askedNanos, timeline.nowNanos());
+                        },
+                        reply));
     }
 
     private void judge(NodeId asked, Key key, StrongOperation operation, @Nullable Answer answer, long askedNanos) {
@@ -250,7 +260,7 @@ public final class ItemClient {
 
     /** Makes a single attempt, which no history records. */
     public static void writeOnce(NodeProcess process, ItemCall call, Runnable ifAcknowledged) {
-        run(process, () -> call.begin(false), answer -> {
+        run(process, () -> call.begin(false), (put, written) -> {}, answer -> {
             if (answer.result == Result.DONE) {
                 ifAcknowledged.run();
             }
@@ -258,7 +268,11 @@ public final class ItemClient {
     }
 
     /** Carries out the steps as the HTTP front end does. */
-    private static void run(NodeProcess process, Supplier<ItemStep> next, Consumer<Answer> answer) {
+    private static void run(
+            NodeProcess process,
+            Supplier<ItemStep> next,
+            BiConsumer<PutCommand, PutOutcome.Written> onWritten,
+            Consumer<Answer> answer) {
         ItemStep step;
         try {
             step = next.get();
@@ -268,10 +282,14 @@ public final class ItemClient {
         }
         switch (step) {
             case ItemStep.Get get ->
-                process.get(get.command(), read -> run(process, () -> get.then().apply(read), answer));
+                process.get(get.command(), read -> run(process, () -> get.then().apply(read), onWritten, answer));
             case ItemStep.Put put ->
-                process.put(
-                        put.command(), wrote -> run(process, () -> put.then().apply(wrote), answer));
+                process.put(put.command(), wrote -> {
+                    if (wrote instanceof PutOutcome.Written written) {
+                        onWritten.accept(put.command(), written);
+                    }
+                    run(process, () -> put.then().apply(wrote), onWritten, answer);
+                });
             case ItemStep.Done done -> answer.accept(new Answer(Result.DONE, done.result()));
         }
     }

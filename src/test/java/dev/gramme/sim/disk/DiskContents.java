@@ -10,6 +10,7 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.hints.Hints.Hint;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.sim.history.Holdings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -231,6 +232,20 @@ public final class DiskContents {
                 .flatMap(partition ->
                         Stream.concat(partition.states.keySet().stream(), partition.hints.keySet().stream()))
                 .forEach(key -> contexts.merge(key, mergedState(key).context(), CausalContext::join));
+    }
+
+    /** Returns the writes in the states of some partitions, without the hints. */
+    public Holdings states(IntPredicate selected) {
+        Map<Key, CausalContext> contexts = new HashMap<>();
+        IntStream.range(0, partitions.size())
+                .filter(selected)
+                .forEach(partition -> partition(partition).forEach((key, state) -> contexts.put(key, state.context())));
+        return new Holdings(contexts);
+    }
+
+    /** Whether both have the same state, with its ballots, and the same hints of the key. */
+    boolean hasSame(Key key, DiskContents other) {
+        return state(key).equals(other.state(key)) && hintsOf(key).equals(other.hintsOf(key));
     }
 
     /** Merges the state and all hints of one key. */

@@ -21,6 +21,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 
 /**
@@ -111,6 +112,22 @@ public final class SimDisk {
         durable.addContexts(partitions, contexts);
         visible.addContexts(partitions, contexts);
         return new Holdings(contexts);
+    }
+
+    /**
+     * Returns the keys that {@link #rollBack} changes, and their writes.
+     *
+     * @param purged the writes of a key whose tombstones were purged, which a snapshot may bring back
+     */
+    public Holdings undoneByRollback(Function<Key, CausalContext> purged) {
+        Map<Key, CausalContext> kept = new HashMap<>();
+        snapshot.addContexts(partition -> true, kept);
+        Map<Key, CausalContext> held = new HashMap<>();
+        kept.keySet().forEach(key -> held.put(key, purged.apply(key)));
+        durable.addContexts(partition -> true, held);
+        visible.addContexts(partition -> true, held);
+        held.keySet().removeIf(key -> durable.hasSame(key, snapshot) && visible.hasSame(key, snapshot));
+        return new Holdings(held, kept);
     }
 
     /** Returns how often the partition has changed by other means than writes and purges of keys. */

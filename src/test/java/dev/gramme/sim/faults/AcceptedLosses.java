@@ -1,18 +1,29 @@
 package dev.gramme.sim.faults;
 
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
 import java.util.BitSet;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** An operator who runs {@code gramme accept-loss}, but only for partitions that the cluster may report as lost. */
+/**
+ * An operator who runs {@code gramme accept-loss}, but only for partitions that the cluster may report as lost, and only
+ * after asking each of their owners for a missing key.
+ */
 final class AcceptedLosses {
+    private static final long POLL_NANOS = 50 * Timeline.MILLI;
+
     private AcceptedLosses() {}
 
     /** For the disk of a founder, which is the only owner. */
@@ -57,10 +68,43 @@ final class AcceptedLosses {
             for (int partition : partitions) {
                 if (marks.isLost(partition)) {
                     cluster.disturbed();
-                    marks.acceptLoss(partition);
+                    readAndAccept(node, partition);
                 }
             }
         }
-        cluster.timeline().after(100 * Timeline.MILLI, () -> keepAccepting(cluster, mayBeLost));
+        cluster.timeline().after(POLL_NANOS, () -> keepAccepting(cluster, mayBeLost));
+    }
+
+    private static void readAndAccept(SimNode node, int partition) {
+        NodeProcess process = node.process();
+        if (process != null && process.view().ring().owns(node.id(), partition)) {
+            node.run(process, () -> readMissingKey(node, process, partition));
+        } else if (process != null && process.topology().owns(node.id(), partition)) {
+            // A future owner serves no reads yet.
+            return;
+        }
+        node.cluster()
+                .timeline()
+                .after(POLL_NANOS - 1, () -> node.disk().incompletePartitions().acceptLoss(partition));
+    }
+
+    private static void readMissingKey(SimNode node, NodeProcess process, int partition) {
+        SimCluster cluster = node.cluster();
+        Key key = IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> Key.of(Bucket.SIBLINGS, "never written " + number))
+                .filter(candidate -> cluster.partitionOf(candidate) == partition)
+                .findFirst()
+                .orElseThrow();
+        Ring ring = process.view().ring();
+        process.get(new GetCommand(key, RequestOptions.DEFAULT), outcome -> {
+            boolean isAnyIntact = ring.owners(partition).stream()
+                    .anyMatch(owner ->
+                            cluster.node(owner).disk().incompletePartitions().statusOf(partition) == ReplicaStatus.OK);
+            if (!isAnyIntact
+                    && node.disk().incompletePartitions().isLost(partition)
+                    && ring.equals(process.view().ring())) {
+                cluster.denials().answeredInLostPartition(node.id(), key, outcome);
+            }
+        });
     }
 }

@@ -11,6 +11,7 @@ import dev.gramme.sim.clients.SingleNodeWriter;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.network.NetworkConditions;
 import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
@@ -163,7 +164,7 @@ public final class FaultInjector {
 
         ringChanges.growTo(GROWN_NODES, dice);
         ringChanges.whenChanging(() -> timeline.after(dice.exponential(100 * Timeline.MILLI), () -> {
-            cluster.history().losses().recordLostVotes(key -> true, timeline.nowNanos());
+            cluster.history().losses().recordLostVotes(Holdings.UNKNOWN, timeline.nowNanos());
             applyFor(dice.exponential(Timeline.SECOND), founder::wipeDisk, founder::start);
         }));
     }

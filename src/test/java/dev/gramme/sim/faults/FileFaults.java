@@ -39,8 +39,7 @@ final class FileFaults {
     }
 
     void failReads(List<SimNode> nodes, long nanos) {
-        long nowNanos = cluster.timeline().nowNanos();
-        cluster.history().losses().recordReadErrors(nowNanos, nowNanos + nanos);
+
         for (SimNode node : nodes) {
             failVolume(node, true);
             after(nanos, () -> failVolume(node, false));
@@ -58,7 +57,7 @@ final class FileFaults {
         if (!beginLoss(node)) {
             return;
         }
-        cluster.history().losses().recordReadErrors(cluster.timeline().nowNanos(), Long.MAX_VALUE);
+
         int turn = dice.below(Others.values().length);
         Ring ring = cluster.rings().settled();
         int[] owned = IntStream.range(0, ring.partitions())

@@ -34,7 +34,6 @@ public final class OlderVersions {
     private final SortedMap<NodeId, Integer> formats = new TreeMap<>();
 
     private final boolean isMixed;
-    private final int oldestFormatOfRun;
 
     public OlderVersions(Scenario scenario, List<NodeId> nodes, Randomness dice) {
         this.isMixed = scenario.has(Fault.ROLLING_UPGRADE);
@@ -46,11 +45,6 @@ public final class OlderVersions {
             nodes.stream().filter(node -> dice.chance(0.6)).forEach(node -> formats.put(node, dice.pick(inUse)));
             formats.put(dice.pick(nodes), inUse.getFirst());
         }
-        this.oldestFormatOfRun = formats.values().stream().reduce(MessageCodec.FORMAT, Math::min);
-    }
-
-    public int oldestFormatOfRun() {
-        return oldestFormatOfRun;
     }
 
     private int formatOf(NodeId node) {

@@ -105,7 +105,7 @@ public final class BulkDeletion {
 
     /** Returns whether several disks were rolled back after the delete was requested, unwitnessed by some members. */
     public boolean mayBeRolledBack(History history) {
-        return history.losses().nodesWith(Losses.Kind.UNWITNESSED_ROLLBACK, invokedNanos, Long.MAX_VALUE) > 1;
+        return history.losses().rollbacks().nodesSince(invokedNanos) > 1;
     }
 
     public boolean isCancelledAtEnd() {

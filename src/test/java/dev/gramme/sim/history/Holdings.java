@@ -12,14 +12,20 @@ import org.jspecify.annotations.Nullable;
  * The writes that a disk held when it lost data.
  *
  * @param contexts of each key's state and hints; null if the disk could not be inspected, and may have held anything
+ * @param kept the same for the snapshot that the disk returned to
  */
-public record Holdings(@Nullable Map<Key, CausalContext> contexts) {
-    static final Holdings UNKNOWN = new Holdings(null);
+public record Holdings(@Nullable Map<Key, CausalContext> contexts, Map<Key, CausalContext> kept) {
+    public static final Holdings UNKNOWN = new Holdings(null);
 
-    /** Selects the disks that held this version, or one that replaced it. */
+    public Holdings(@Nullable Map<Key, CausalContext> contexts) {
+        this(contexts, Map.of());
+    }
+
+    /** Selects the disks that held this version, or one that replaced it, and did not keep it. */
     public static Predicate<Holdings> withVersion(Key key, Dot dot) {
         return held -> held.contexts == null
-                || held.contexts.getOrDefault(key, CausalContext.EMPTY).covers(dot);
+                || (held.contexts.getOrDefault(key, CausalContext.EMPTY).covers(dot)
+                        && !held.kept.getOrDefault(key, CausalContext.EMPTY).covers(dot));
     }
 
     /** Selects the disks that held what an attempt wrote. If its dot is unknown, any version of the key counts. */

@@ -5,12 +5,12 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,8 +22,6 @@ public final class Losses {
         UNSYNCED_WRITES,
         /** The disk was destroyed, or lost some of its data. */
         SILENT,
-        /** The disk returned to an earlier state, and the node may rely on it before a witness tells it. */
-        UNWITNESSED_ROLLBACK,
 
         /**
          * The disk was replaced by an empty one or a snapshot, and the node knows it before it relies on the disk. This
@@ -34,22 +32,40 @@ public final class Losses {
         REMOVED
     }
 
-    /** @param keepsOwnNanos the versions that the node itself has minted since this time are not lost */
-    private record Loss(NodeId node, Kind kind, long atNanos, long keepsOwnNanos, Holdings held) {}
+    /** What the simulator knows about the cluster, and a test of real nodes does not. */
+    public interface Disks {
+        Holdings heldBy(NodeId node);
 
-    private record LostVotes(Predicate<Key> keys, long atNanos) {}
+        /** Returns the durable states of the partitions that each member owns. */
+        SortedMap<NodeId, Holdings> ofOwners();
+
+        boolean hasOwnedSince(NodeId node, Key key, long nanos);
+    }
+
+    /**
+     * @param keepsOwnNanos the versions that the node itself has minted since this time are not lost
+     * @param ofOwners the copies that all owners had at that moment
+     */
+    private record Loss(
+            NodeId node,
+            Kind kind,
+            long atNanos,
+            long keepsOwnNanos,
+            Holdings held,
+            SortedMap<NodeId, Holdings> ofOwners) {}
+
+    private record LostVotes(Holdings keys, long atNanos) {}
 
     private record MissedPurge(NodeId node, Predicate<Key> keys, long startedNanos) {}
 
     private final int replicas;
     private final long maxUnsyncedNanos;
     private final List<Loss> losses = new ArrayList<>();
-    /** The end of each period in which some disk had read errors, by its beginning. */
-    private final SortedMap<Long, Long> readErrors = new TreeMap<>();
 
     private final List<LostVotes> lostVotes = new ArrayList<>();
     private final List<MissedPurge> missedPurges = new ArrayList<>();
-    private Function<NodeId, Holdings> disks = node -> Holdings.UNKNOWN;
+    private final Rollbacks rollbacks = new Rollbacks(this::recordLostVotes);
+    private @Nullable Disks disks;
     private boolean hasHintExpired;
 
     Losses(int replicas, long maxUnsyncedNanos) {
@@ -61,19 +77,33 @@ public final class Losses {
         return maxUnsyncedNanos;
     }
 
-    public void inspectDisksWith(Function<NodeId, Holdings> inspection) {
+    public Rollbacks rollbacks() {
+        return rollbacks;
+    }
+
+    public void inspectDisksWith(Disks inspection) {
         disks = inspection;
+    }
+
+    private Holdings heldBy(NodeId node) {
+        return disks == null ? Holdings.UNKNOWN : disks.heldBy(node);
+    }
+
+    private void add(NodeId node, Kind kind, long nowNanos, long keepsOwnNanos, Holdings held) {
+        SortedMap<NodeId, Holdings> ofOwners =
+                disks == null || kind == Kind.UNSYNCED_WRITES ? new TreeMap<>() : disks.ofOwners();
+        losses.add(new Loss(node, kind, nowNanos, keepsOwnNanos, held, ofOwners));
     }
 
     /** Records a loss that may affect all that the node's disk holds now. So call it before the data is gone. */
     public void record(NodeId node, Kind kind, long nowNanos) {
-        record(node, kind, nowNanos, kind == Kind.UNSYNCED_WRITES ? Holdings.UNKNOWN : disks.apply(node));
+        record(node, kind, nowNanos, kind == Kind.UNSYNCED_WRITES ? Holdings.UNKNOWN : heldBy(node));
     }
 
     public void record(NodeId node, Kind kind, long nowNanos, Holdings held) {
-        losses.add(new Loss(node, kind, nowNanos, Long.MAX_VALUE, held));
+        add(node, kind, nowNanos, Long.MAX_VALUE, held);
         if ((replicas == 1 && anyDiskLost()) || 2 * nodesWith(Kind.REMOVED, 0, nowNanos) > replicas) {
-            recordLostVotes(key -> true, nowNanos);
+            recordLostVotes(Holdings.UNKNOWN, nowNanos);
         }
     }
 
@@ -90,13 +120,39 @@ public final class Losses {
         return lostDisks + crashesBeforeSync(invokedNanos, answeredNanos) >= w ? Excuse.NOT_YET_SYNCED : null;
     }
 
-    /** The same, but also excuses a write that only removed nodes acknowledged, and then had to discard. */
+    /**
+     * The same for one version. It is not excused if more owners had it than W, and one of them has kept it. It is if only
+     * removed nodes acknowledged it, and then had to discard it.
+     */
     public @Nullable Excuse excuseForLosing(
             Key key, Dot dot, NodeId coordinator, int w, long invokedNanos, long answeredNanos) {
         List<NodeId> discarding = discarding(key, invokedNanos);
-        return discarding.contains(coordinator) && discarding.size() >= w
-                ? Excuse.COPIES_LOST
-                : excuseForLosing(Holdings.withVersion(key, dot), w, invokedNanos, answeredNanos);
+        if (discarding.contains(coordinator) && discarding.size() >= w) {
+            return Excuse.COPIES_LOST;
+        }
+        Excuse excuse = excuseForLosing(Holdings.withVersion(key, dot), w, invokedNanos, answeredNanos);
+        return excuse == null || hasSurvivor(key, dot) ? null : excuse;
+    }
+
+    /** Whether an owner had the version on its disk during some loss, and has neither lost it since nor handed it off. */
+    private boolean hasSurvivor(Key key, Dot dot) {
+        Predicate<Holdings> holders = Holdings.withVersion(key, dot);
+        for (Loss loss : losses) {
+            for (NodeId owner : loss.ofOwners.keySet()) {
+                if (holders.test(loss.ofOwners.get(owner))
+                        && !hasLostSince(owner, holders, loss.atNanos)
+                        && Objects.requireNonNull(disks).hasOwnedSince(owner, key, loss.atNanos)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private boolean hasLostSince(NodeId node, Predicate<Holdings> holders, long nanos) {
+        return losses.stream()
+                .filter(loss -> loss.node.equals(node) && loss.kind != Kind.UNSYNCED_WRITES)
+                .anyMatch(loss -> loss.kind == Kind.REMOVED || (loss.atNanos >= nanos && holders.test(loss.held)));
     }
 
     private List<NodeId> discarding(Key key, long writtenNanos) {
@@ -120,8 +176,19 @@ public final class Losses {
     /** The same for a write whose {@code holders} are known. */
     public @Nullable Excuse excuseForMissing(
             Predicate<Holdings> holders, int w, long invokedNanos, long answeredNanos, long readNanos) {
+        return excuseForMissing(holders, w, invokedNanos, answeredNanos, invokedNanos, readNanos);
+    }
+
+    /** The same for a read whose beginning is known too, so that a rollback which was noticed before is no excuse. */
+    public @Nullable Excuse excuseForMissing(
+            Predicate<Holdings> holders,
+            int w,
+            long invokedNanos,
+            long answeredNanos,
+            long readFromNanos,
+            long readNanos) {
         int lostDisks = lostCopies(holders, invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
-        if (lostDisks >= w || nodesWith(Kind.UNWITNESSED_ROLLBACK, invokedNanos, readNanos) > 0) {
+        if (lostDisks >= w || rollbacks.hide(holders, invokedNanos, readFromNanos, readNanos, lostDisks > 1)) {
             return Excuse.COPIES_LOST;
         }
         return crashesBeforeSync(invokedNanos, answeredNanos) > 0 ? Excuse.NOT_YET_SYNCED : null;
@@ -146,12 +213,15 @@ public final class Losses {
      * Records that a node quarantines a partition. If it has missed a purge because its disk was lost, that loss
      * extends to the copies which it has received since.
      */
-    public void recordQuarantine(NodeId node, long startedNanos, long nowNanos) {
+    public void recordQuarantine(NodeId node, Holdings held, long startedNanos, long nowNanos) {
+        if (rollbacks.nodesSince(0) > 1) {
+            recordLostVotes(held, nowNanos);
+        }
         losses.reversed().stream()
                 .filter(event ->
                         event.node.equals(node) && (event.kind == Kind.SILENT || event.kind == Kind.WIPED_DISK))
                 .findFirst()
-                .ifPresent(event -> losses.add(new Loss(node, event.kind, nowNanos, startedNanos, disks.apply(node))));
+                .ifPresent(event -> add(node, event.kind, nowNanos, startedNanos, held));
     }
 
     /** Whether the only losses since a version was minted are quarantines at its own node, which must keep it. */
@@ -172,23 +242,15 @@ public final class Losses {
         hasHintExpired = true;
     }
 
-    public void recordReadErrors(long fromNanos, long toNanos) {
-        readErrors.merge(fromNanos, toNanos, Math::max);
-    }
-
-    public boolean hadReadErrors(long fromNanos, long toNanos) {
-        return readErrors.headMap(toNanos).values().stream().anyMatch(endNanos -> endNanos >= fromNanos);
-    }
-
     /** Records a loss that strong buckets do not promise to survive. */
-    public void recordLostVotes(Predicate<Key> keys, long nowNanos) {
+    public void recordLostVotes(Holdings keys, long nowNanos) {
         lostVotes.add(new LostVotes(keys, nowNanos));
     }
 
     /** Returns when an owner of the key first forgot votes without knowing it, or most of its owners were lost. */
     public OptionalLong votesLostNanos(Key key) {
         return lostVotes.stream()
-                .filter(loss -> loss.keys.test(key))
+                .filter(loss -> Holdings.withKey(key).test(loss.keys))
                 .mapToLong(LostVotes::atNanos)
                 .min();
     }
@@ -197,9 +259,11 @@ public final class Losses {
         return votesLostNanos(key).isPresent() ? Excuse.COPIES_LOST : null;
     }
 
-    /** Whether any key has lost votes so far. That excuses operations which rest on keys in many partitions. */
-    public boolean mayHaveLostVotes() {
-        return !lostVotes.isEmpty();
+    /** For an operation that may rest on any key of these buckets. */
+    public @Nullable Excuse excuseForStrongBuckets(String... buckets) {
+        Predicate<Holdings> holders =
+                Holdings.withAnyKey(key -> List.of(buckets).contains(key.bucket()));
+        return lostVotes.stream().map(LostVotes::keys).anyMatch(holders) ? Excuse.COPIES_LOST : null;
     }
 
     /** Returns the nodes that have ever been removed by force. */

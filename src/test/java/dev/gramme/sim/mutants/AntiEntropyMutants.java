@@ -119,7 +119,7 @@ public final class AntiEntropyMutants {
         }
     }
 
-    private static class DelegatingPartitions implements IncompletePartitions {
+    static class DelegatingPartitions implements IncompletePartitions {
         private final IncompletePartitions incompletePartitions;
 
         DelegatingPartitions(IncompletePartitions incompletePartitions) {

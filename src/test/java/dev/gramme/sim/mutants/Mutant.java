@@ -19,6 +19,7 @@ import dev.gramme.sim.checks.ClustersStayApart;
 import dev.gramme.sim.checks.CompleteBackupsHaveEverything;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.IndexesEqualTheirValues;
+import dev.gramme.sim.checks.ItemUpdatesCountOnce;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
 import dev.gramme.sim.checks.LossesHaveWitnesses;
 import dev.gramme.sim.checks.NoLockIsLeft;
@@ -62,6 +63,7 @@ import dev.gramme.sim.checks.history.ValuesAreAsWritten;
 import dev.gramme.sim.checks.history.ValuesExpireOnTime;
 import dev.gramme.sim.checks.history.WritersSeeTheirWrites;
 import dev.gramme.sim.faults.pods.PodsFollowTheirSize;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.queries.PagesShowEachItemOnce;
 import dev.gramme.sim.tables.LocalIndexesAreConsistent;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
@@ -464,6 +466,34 @@ enum Mutant {
     RESUMES_ACTOR_AT_ONCE("an image restored twice", DotsAreUnique.class, RollbackMutants.ResumesActorAtOnce::new),
     TRUSTS_RESTARTED_WITNESSES(
             "all disks restored from snapshots", DotsAreUnique.class, RollbackMutants.TrustsRestartedWitnesses::new),
+    REBUILDS_NOTHING_AFTER_ROLLBACK(
+            "a snapshot with a late witness + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + STRICT_BUCKETS",
+            WritesStayReadable.class,
+            LossMutants.RebuildsNothingAfterRollback::new),
+    FORGETS_STRONG_KEYS_AFTER_ROLLBACK(
+            "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            StrongKeysAreLinearizable.class,
+            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.STRONG, 5)),
+    FORGETS_WHAT_SNAPSHOTS_HAVE(
+            "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            AcknowledgedWritesSurvive.class,
+            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.SIBLINGS, 0)),
+    FORGETS_ITEMS_AFTER_LOSS(
+            "items during crashes + WIPE_ONCE + FEW_CLIENTS + NO_BACKUPS",
+            ItemUpdatesCountOnce.class,
+            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.DOCUMENTS, 0)),
+    REMOVES_NO_ENTRIES_AFTER_ROLLBACK(
+            "indexes + LATE_WITNESS + FEW_PARTITIONS + NO_BACKUPS",
+            IndexesEqualTheirValues.class,
+            IndexMutants.RemovesNoEntries::new),
+    CONFIRMS_WHILE_REBUILDING(
+            "two replicas despite isolated nodes + WIPE_ONCE + LONG_ABSENCE + FEW_PARTITIONS + NO_BACKUPS",
+            OnlyOwnersDenyKeys.class,
+            LossMutants.ConfirmsWhileRebuilding::new),
+    DENIES_LOST_KEYS(
+            "all owners of a partition are removed + RARE_TICKS + FEW_CLIENTS + NO_BACKUPS",
+            OnlyOwnersDenyKeys.class,
+            LossMutants.DeniesLostKeys::new),
     FOLLOWS_OWN_CLOCK("one clock is far off", TimeFollowsMajority.class, ClockMutants.FollowsOwnClock::new),
     TRUSTS_UNCHECKED_CLOCK("one clock is far off", TimeFollowsMajority.class, ClockMutants.TrustsUncheckedClock::new),
     COMPARES_CLOCKS_ONCE("all clocks step at once", TimeFollowsMajority.class, ClockMutants.ComparesClocksOnce::new),

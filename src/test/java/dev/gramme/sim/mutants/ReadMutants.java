@@ -51,7 +51,7 @@ final class ReadMutants {
             return effects.stream().map(ConfirmsEveryRead::changed).toList();
         }
 
-        private static Effect changed(Effect effect) {
+        static Effect changed(Effect effect) {
             if (!(effect instanceof DataEffect.Answer(long request, GetOutcome.Read read))) {
                 return effect;
             }

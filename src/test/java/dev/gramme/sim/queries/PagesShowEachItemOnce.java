@@ -8,6 +8,7 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Holdings;
+import dev.gramme.sim.history.Losses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -137,8 +138,7 @@ public final class PagesShowEachItemOnce {
                     .filter(item -> Search.numberIn(item, "nr") == number)
                     .toList();
             if (!shown.isEmpty()) {
-                if (judges(
-                        isLinearizable && cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null)) {
+                if (judges(isLinearizable ? excuseForLostVotes(shown.getFirst()) : null)) {
                     require(possible.containsAll(shown), "shows an outdated item " + number);
                     require(shown.size() == 1 || search.readsEntries(), "repeats item " + number);
                 }
@@ -159,7 +159,7 @@ public final class PagesShowEachItemOnce {
             if (possible.contains(Item.EMPTY)) {
                 return Excuse.UNDECIDED_DELETE;
             }
-            if (cluster.history().losses().mayHaveLostVotes()) {
+            if (excuseForLostVotes(current.item) != null) {
                 return Excuse.COPIES_LOST;
             }
             if (search.stored().table().isAlwaysWritable() && !search.isConsistent()) {
@@ -173,6 +173,14 @@ public final class PagesShowEachItemOnce {
                             .losses()
                             .excuseForLosing(
                                     holders, cluster.scenario().replicas(), current.sentNanos, current.sentNanos);
+        }
+
+        private @Nullable Excuse excuseForLostVotes(Item item) {
+            Losses losses = cluster.history().losses();
+            Excuse ofItem = losses.excuseForStrongKey(search.stored().keyOf(item));
+            return ofItem != null || !search.readsEntries()
+                    ? ofItem
+                    : losses.excuseForStrongKey(search.listedKeyOf(item));
         }
 
         private boolean judges(@Nullable Excuse excuse) {

@@ -186,7 +186,8 @@ final class ItemRequest {
                             answeredNanos,
                             cluster.timeline().nowNanos());
         }
-        return history.losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null;
+        Excuse ofItem = history.losses().excuseForStrongKey(key);
+        return ofItem != null ? ofItem : history.losses().excuseForStrongBuckets(Catalogue.AGREEMENTS);
     }
 
     /** Whether the disks of all nodes together have the item. */

@@ -25,7 +25,6 @@ import dev.gramme.sim.clients.IndexedBucket;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
-import dev.gramme.sim.history.Excuse;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,7 +164,7 @@ public final class LocalIndexesAreConsistent {
         }
         if (!cluster.history()
                 .tally()
-                .judges(getClass(), cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null)) {
+                .judges(getClass(), cluster.history().losses().excuseForStrongBuckets(BUCKET))) {
             return;
         }
         writes.forEach((name, ofItem) -> {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that the cluster has in the end all records that one batch has written beneath a key, or none, whatever their
  * client was told. A disk that is lost may have been the only one with a batch, and have passed on only a part of it.
- * And an owner with read errors accepts only those records whose earlier states it can read.
+ *
  */
 public final class BatchesAreStoredWhole implements Checker {
     /** Of the keys beneath which one batch writes, and nothing else. */
@@ -42,14 +42,12 @@ public final class BatchesAreStoredWhole implements Checker {
         return history.writes().stream()
                 .filter(write -> batch.contains(write.key()))
                 .flatMap(write -> write.attempts().stream())
-                .map(attempt -> history.losses().hadReadErrors(attempt.invokedNanos(), attempt.answeredNanos())
-                        ? Excuse.COPIES_LOST
-                        : history.losses()
-                                .excuseForLosing(
-                                        Holdings.withAnyKey(batch::contains),
-                                        attempt.acknowledged() ? attempt.w() : 1,
-                                        attempt.invokedNanos(),
-                                        attempt.answeredNanos()))
+                .map(attempt -> history.losses()
+                        .excuseForLosing(
+                                Holdings.withAnyKey(batch::contains),
+                                attempt.acknowledged() ? attempt.w() : 1,
+                                attempt.invokedNanos(),
+                                attempt.answeredNanos()))
                 .filter(Objects::nonNull)
                 .findFirst()
                 .orElse(null);

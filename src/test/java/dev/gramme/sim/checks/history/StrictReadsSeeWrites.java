@@ -63,6 +63,7 @@ public final class StrictReadsSeeWrites implements Checker {
                                                 a.w(),
                                                 a.invokedNanos(),
                                                 a.answeredNanos(),
+                                                read.invokedNanos(),
                                                 read.answeredNanos())));
     }
 
