@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -95,7 +96,7 @@ final class Hindrances {
         ClusterView view = node.process().view();
         if (!request.isPut() && view.topology().owns(node.id(), partition)) {
             addIf(
-                    disk.incompletePartitions().isIncomplete(partition)
+                    disk.incompletePartitions().statusOf(partition) != ReplicaStatus.OK
                             || (!view.isDiskChecked() && !recoveries.mustBeConfirmed(node.id())),
                     node,
                     Excuse.COPY_INCOMPLETE);

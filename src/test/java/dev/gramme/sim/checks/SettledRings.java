@@ -66,6 +66,7 @@ public final class SettledRings extends LiveChecker {
     /** All disks have gone back to this ring or an earlier one, so later versions may be used again. */
     public void forgetAfter(long version) {
         settled.tailMap(version + 1).clear();
+        replacedNanosByVersion.tailMap(version).clear();
     }
 
     private void check(Ring ring) {

@@ -1,6 +1,7 @@
 package dev.gramme.sim.tables;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -125,7 +126,7 @@ public final class OnlyDueItemsVanish {
 
     /** Disks that go back to snapshots may undo the change of a table, in the catalogue and in its agreement. */
     private boolean mayHaveForgottenDisabling() {
-        return !judges(cluster.history().losses().mayHaveLostVotes() ? Excuse.COPIES_LOST : null);
+        return !judges(cluster.history().losses().excuseForStrongBuckets(Catalogue.AGREEMENTS));
     }
 
     /** Returns null if all nodes that knew the table have lost their disks. */
