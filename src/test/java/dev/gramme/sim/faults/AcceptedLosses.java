@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * An operator who runs {@code gramme accept-loss}, but only for partitions that the cluster may report as lost, and only
- * after asking each of their owners for a missing key.
+ * An operator who runs {@code gramme accept-loss}, but only for partitions that the cluster may report as lost, and
+ * only after asking each of their owners for a missing key.
  */
 final class AcceptedLosses {
     private static final long POLL_NANOS = 50 * Timeline.MILLI;

@@ -39,7 +39,6 @@ final class FileFaults {
     }
 
     void failReads(List<SimNode> nodes, long nanos) {
-
         for (SimNode node : nodes) {
             failVolume(node, true);
             after(nanos, () -> failVolume(node, false));
@@ -57,7 +56,6 @@ final class FileFaults {
         if (!beginLoss(node)) {
             return;
         }
-
         int turn = dice.below(Others.values().length);
         Ring ring = cluster.rings().settled();
         int[] owned = IntStream.range(0, ring.partitions())

@@ -32,7 +32,7 @@ public final class Losses {
         REMOVED
     }
 
-    /** What the simulator knows about the cluster, and a test of real nodes does not. */
+    /** The view into the nodes that only a simulation has. */
     public interface Disks {
         Holdings heldBy(NodeId node);
 
@@ -121,8 +121,8 @@ public final class Losses {
     }
 
     /**
-     * The same for one version. It is not excused if more owners had it than W, and one of them has kept it. It is if only
-     * removed nodes acknowledged it, and then had to discard it.
+     * The same for one version, unless a further owner has kept it. Also excuses a version that only removed nodes
+     * acknowledged, and then had to discard.
      */
     public @Nullable Excuse excuseForLosing(
             Key key, Dot dot, NodeId coordinator, int w, long invokedNanos, long answeredNanos) {
@@ -134,7 +134,7 @@ public final class Losses {
         return excuse == null || hasSurvivor(key, dot) ? null : excuse;
     }
 
-    /** Whether an owner had the version on its disk during some loss, and has neither lost it since nor handed it off. */
+    /** Whether an owner had the version during some loss, and has neither lost it since nor handed it off. */
     private boolean hasSurvivor(Key key, Dot dot) {
         Predicate<Holdings> holders = Holdings.withVersion(key, dot);
         for (Loss loss : losses) {

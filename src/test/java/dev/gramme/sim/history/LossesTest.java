@@ -7,12 +7,16 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class LossesTest {
     private static final Key KEY = Key.of("b", "k");
     private static final Dot WRITE = new Dot(7, 2);
+    private static final NodeId FIRST = new NodeId("n1");
+    private static final Holdings HELD = new Holdings(Map.of(KEY, CausalContext.of(WRITE)));
 
     private final Losses losses = new Losses(3, 0);
 
@@ -31,6 +35,55 @@ class LossesTest {
 
         lose("n2", KEY, WRITE);
         assertThat(excuseAt(2)).isEqualTo(Excuse.COPIES_LOST);
+    }
+
+    @Test
+    void a_write_that_another_owner_has_kept_must_survive_until_that_disk_is_lost_too() {
+        losses.inspectDisksWith(new OtherOwner(true));
+        lose("n1", KEY, WRITE);
+        assertThat(excuseForVersion()).isNull();
+
+        lose("n2", KEY, WRITE);
+        assertThat(excuseForVersion()).isEqualTo(Excuse.COPIES_LOST);
+    }
+
+    @Test
+    void an_owner_that_has_handed_its_partition_off_keeps_no_write() {
+        losses.inspectDisksWith(new OtherOwner(false));
+        lose("n1", KEY, WRITE);
+
+        assertThat(excuseForVersion()).isEqualTo(Excuse.COPIES_LOST);
+    }
+
+    @Test
+    void a_rollback_loses_votes_only_for_its_keys_and_once_the_disk_is_trusted() {
+        losses.rollbacks().add(FIRST, HELD, 1, 10);
+        assertThat(losses.excuseForStrongKey(KEY)).isNull();
+
+        losses.rollbacks().trusted(FIRST, 11);
+        assertThat(losses.excuseForStrongKey(KEY)).isEqualTo(Excuse.COPIES_LOST);
+        assertThat(losses.excuseForStrongKey(Key.of("b", "other"))).isNull();
+    }
+
+    private record OtherOwner(boolean staysOwner) implements Losses.Disks {
+        @Override
+        public Holdings heldBy(NodeId node) {
+            return HELD;
+        }
+
+        @Override
+        public SortedMap<NodeId, Holdings> ofOwners() {
+            return new TreeMap<>(Map.of(FIRST, HELD, new NodeId("n2"), HELD));
+        }
+
+        @Override
+        public boolean hasOwnedSince(NodeId node, Key key, long nanos) {
+            return staysOwner;
+        }
+    }
+
+    private @Nullable Excuse excuseForVersion() {
+        return losses.excuseForLosing(KEY, WRITE, FIRST, 1, 1, 2);
     }
 
     private void lose(String node, Key key, Dot held) {

@@ -7,8 +7,8 @@ import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /**
- * The disks that returned to a snapshot although not all members could tell. Such a disk does more harm than a wiped one
- * only if its node trusts it before a witness answers.
+ * The disks that returned to a snapshot although not all members could tell. Such a disk does more harm than a wiped
+ * one only if its node trusts it before a witness answers.
  */
 public final class Rollbacks {
     private static final long NEVER = Long.MAX_VALUE;

@@ -3,6 +3,7 @@ package dev.gramme.sim.mutants;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
@@ -14,17 +15,20 @@ import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.engine.Timeline;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Mutants that turn a loss which the cluster should survive, or report, into a worse one. */
@@ -55,37 +59,59 @@ final class LossMutants {
         }
     }
 
-    /** All nodes forget the keys of a bucket, a while after one of them has started from a replaced disk. */
-    static final class ForgetsKeysAfterLoss implements Tampering {
-        private final String bucket;
+    /** A while after a disk was lost, the other owners of its partitions forget the keys of some buckets. */
+    static class ForgetsKeysAfterLoss implements Tampering {
+        private final Predicate<String> buckets;
         private final int delaySeconds;
-        private boolean hasSeenLoss;
+        private boolean isWatching;
 
-        ForgetsKeysAfterLoss(String bucket, int delaySeconds) {
-            this.bucket = bucket;
+        ForgetsKeysAfterLoss(Predicate<String> buckets, int delaySeconds) {
+            this.buckets = buckets;
             this.delaySeconds = delaySeconds;
         }
 
         @Override
-        public void started(SimNode restarted) {
-            SimCluster cluster = restarted.cluster();
-            if (!hasSeenLoss && cluster.history().losses().hasLostData(restarted.id())) {
-                hasSeenLoss = true;
-                cluster.timeline()
-                        .after(
-                                delaySeconds * Timeline.SECOND,
-                                () -> cluster.nodes()
-                                        .forEach(node -> IntStream.range(0, cluster.partitions())
-                                                .forEach(partition -> forget(node, partition))));
+        public void started(SimNode node) {
+            if (!isWatching) {
+                isWatching = true;
+                awaitLoss(node.cluster());
             }
+        }
+
+        private void awaitLoss(SimCluster cluster) {
+            cluster.nodes().stream()
+                    .filter(node -> cluster.history().losses().hasLostData(node.id()))
+                    .findFirst()
+                    .ifPresentOrElse(
+                            lost -> cluster.timeline().after(delaySeconds * Timeline.SECOND, () -> spreadLoss(lost)),
+                            () -> cluster.timeline().after(Timeline.MILLI, () -> awaitLoss(cluster)));
+        }
+
+        private void spreadLoss(SimNode lost) {
+            SimCluster cluster = lost.cluster();
+            IntStream.range(0, cluster.partitions())
+                    .filter(partition -> cluster.rings().settled().owns(lost.id(), partition))
+                    .forEach(partition -> cluster.nodes().forEach(node -> forget(node, partition)));
         }
 
         private void forget(SimNode node, int partition) {
             List<KeyDigest> forgotten = node.disk().visible().partition(partition).entrySet().stream()
-                    .filter(state -> state.getKey().bucket().equals(bucket))
+                    .filter(state -> buckets.test(state.getKey().bucket()))
                     .map(state -> new KeyDigest(state.getKey(), StateDigest.of(state.getValue())))
                     .toList();
             node.disk().append(List.of(new Mutation.Purge(partition, PurgeFence.NONE, forgotten)), () -> {}, () -> {});
+        }
+    }
+
+    /** A loss destroys index entries, and no node asks for a check afterwards. */
+    static final class RestoresNoEntries extends ForgetsKeysAfterLoss {
+        RestoresNoEntries() {
+            super(bucket -> Entries.isHidden(bucket) && Entries.indexedBucketOf(bucket) != null, 0);
+        }
+
+        @Override
+        public Event event(NodeId self, Event event) {
+            return new IndexMutants.NeverChecksEntries().event(self, event);
         }
     }
 
@@ -118,6 +144,40 @@ final class LossMutants {
             int partition = node.cluster().partitionOf(key);
             return node.cluster().rings().settled().owns(self, partition)
                     && node.disk().incompletePartitions().isIncomplete(partition);
+        }
+    }
+
+    /** A node with read errors refuses one record of a batch, and goes on with the others. */
+    static final class RefusesPartOfBatches implements Tampering {
+        private final Map<NodeId, SimNode> nodes = new HashMap<>();
+        private final List<Effect> refusals = new ArrayList<>();
+
+        @Override
+        public void started(SimNode node) {
+            nodes.put(node.id(), node);
+        }
+
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (event instanceof DataEvent.PutTogether(List<DataEvent.Put> puts)
+                    && puts.size() > 1
+                    && Objects.requireNonNull(nodes.get(self))
+                            .disk()
+                            .readErrors()
+                            .isAny()) {
+                refusals.add(new DataEffect.Answer(
+                        puts.getFirst().request(), new PutOutcome.Failed(Failure.STORAGE_BROKEN, "unreadable")));
+                return new DataEvent.PutTogether(puts.subList(1, puts.size()));
+            }
+            return event;
+        }
+
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            List<Effect> all = new ArrayList<>(effects);
+            all.addAll(refusals);
+            refusals.clear();
+            return all;
         }
     }
 

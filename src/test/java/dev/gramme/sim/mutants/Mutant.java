@@ -473,23 +473,27 @@ enum Mutant {
     FORGETS_STRONG_KEYS_AFTER_ROLLBACK(
             "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             StrongKeysAreLinearizable.class,
-            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.STRONG, 5)),
+            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.STRONG::equals, 6)),
     FORGETS_WHAT_SNAPSHOTS_HAVE(
             "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             AcknowledgedWritesSurvive.class,
-            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.SIBLINGS, 0)),
+            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.SIBLINGS::equals, 0)),
     FORGETS_ITEMS_AFTER_LOSS(
             "items during crashes + WIPE_ONCE + FEW_CLIENTS + NO_BACKUPS",
             ItemUpdatesCountOnce.class,
-            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.DOCUMENTS, 0)),
-    REMOVES_NO_ENTRIES_AFTER_ROLLBACK(
+            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.DOCUMENTS::equals, 0)),
+    RESTORES_NO_ENTRIES_AFTER_ROLLBACK(
             "indexes + LATE_WITNESS + FEW_PARTITIONS + NO_BACKUPS",
             IndexesEqualTheirValues.class,
-            IndexMutants.RemovesNoEntries::new),
+            LossMutants.RestoresNoEntries::new),
     CONFIRMS_WHILE_REBUILDING(
             "two replicas despite isolated nodes + WIPE_ONCE + LONG_ABSENCE + FEW_PARTITIONS + NO_BACKUPS",
             OnlyOwnersDenyKeys.class,
             LossMutants.ConfirmsWhileRebuilding::new),
+    REFUSES_PART_OF_BATCHES(
+            "read errors + RECORDS + FEW_CLIENTS + NO_BACKUPS",
+            BatchesAreStoredWhole.class,
+            LossMutants.RefusesPartOfBatches::new),
     DENIES_LOST_KEYS(
             "all owners of a partition are removed + RARE_TICKS + FEW_CLIENTS + NO_BACKUPS",
             OnlyOwnersDenyKeys.class,

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that the cluster has in the end all records that one batch has written beneath a key, or none, whatever their
  * client was told. A disk that is lost may have been the only one with a batch, and have passed on only a part of it.
- *
  */
 public final class BatchesAreStoredWhole implements Checker {
     /** Of the keys beneath which one batch writes, and nothing else. */
