@@ -327,8 +327,10 @@ final class StrongRead extends Operation {
         armHedge(event);
     }
 
+    /** After half of its time the read needs no budget, because a short deadline would end it before it gives up. */
     private boolean mayHedge(NodeId silent, EventContext event) {
-        boolean isAllowed = context.hedging().mayHedge(silent, beganNanos, event.nanos());
+        boolean isHalfOver = event.nanos() - beganNanos >= request.deadlineNanos() - event.nanos();
+        boolean isAllowed = isHalfOver || context.hedging().mayHedge(silent, beganNanos, event.nanos());
         if (isAllowed) {
             event.out().count(MetricEvent.GET_HEDGED);
         }

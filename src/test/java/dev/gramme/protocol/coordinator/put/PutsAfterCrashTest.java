@@ -6,6 +6,7 @@ import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -14,9 +15,12 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An owner has just crashed, nobody suspects it yet, and reads have used up the budget for hedges. */
 class PutsAfterCrashTest {
@@ -73,6 +77,36 @@ class PutsAfterCrashTest {
         cluster.pass(1_000);
 
         assertThat(cluster.gets.values()).hasSize(100).hasOnlyElementsOfType(GetOutcome.Read.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void a_strong_read_with_a_short_deadline_gives_up_on_a_silent_owner_in_time(int silent) {
+        useUpHedges(owners.getFirst());
+        cluster.bucket("b", ConflictPolicy.STRONG);
+        cluster.silentlyDown(owners.get(silent));
+        cluster.gets.clear();
+        for (int i = 0; i < 20; i++) {
+            cluster.send(owners.getFirst(), new GetCommand(KEY, RequestOptions.DEFAULT.withTimeoutMillis(300)));
+        }
+        cluster.pass(310);
+
+        assertThat(cluster.gets.values()).hasSize(20).hasOnlyElementsOfType(GetOutcome.Read.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_next_proposer_takes_over_any_number_of_strong_writes_after_400_ms(boolean asksOwner) {
+        NodeId asked = asksOwner ? owners.getLast() : cluster.nonOwner(KEY);
+        useUpHedges(asked);
+        cluster.bucket("b", ConflictPolicy.STRONG);
+        cluster.silentlyDown(owners.getFirst());
+        for (int i = 0; i < 20; i++) {
+            cluster.send(asked, cluster.command(KEY, CausalContext.EMPTY, "v").withMode(Preconditions.NONE));
+        }
+        cluster.pass(400 + DataPlane.TICK_MILLIS);
+
+        assertThat(cluster.puts.values()).hasSize(20).hasOnlyElementsOfType(PutOutcome.Written.class);
     }
 
     private static PutCommand increment(String idempotencyKey) {
