@@ -96,6 +96,9 @@ public final class Campaign implements Callable<Integer> {
                         result -> Swarm.isSmall(scenarioOf(result.verdict().seed()))));
         printTally("small", bySize.get(true));
         printTally("large", bySize.get(false));
+        boolean keepsFloors = scenario != null
+                || results.size() < Floors.MIN_SEEDS
+                || checkFloors(tallyOf(bySize.get(true)), tallyOf(bySize.get(false)));
         SortedMap<String, List<Long>> failed = new TreeMap<>();
         for (Result result : results) {
             Simulation.Verdict verdict = result.verdict();
@@ -105,16 +108,33 @@ public final class Campaign implements Callable<Integer> {
             }
         }
         failed.forEach((checker, seeds) -> System.out.println("FAILED " + checker + ": " + seeds));
-        System.out.println(failed.isEmpty() ? "PASSED" : "To find what matters: ./gramme seeds --shrink SEED");
-        return failed.isEmpty() ? 0 : 1;
+        if (!failed.isEmpty()) {
+            System.out.println("To find what matters: ./gramme seeds --shrink SEED");
+        }
+        boolean hasPassed = failed.isEmpty() && keepsFloors;
+        System.out.println(hasPassed ? "PASSED" : "FAILED");
+        return hasPassed ? 0 : 1;
+    }
+
+    private static boolean checkFloors(Tally small, Tally large) {
+        SortedMap<String, Double> shares = Floors.sharesOf(small, large);
+        System.out.println("\nThe table of sim.Floors for this campaign:\n" + Floors.tableFor(shares));
+        List<String> violations = Floors.RECORDED.violations(shares);
+        violations.forEach(violation -> System.out.println("FAILED " + violation));
+        return violations.isEmpty();
+    }
+
+    private static Tally tallyOf(List<Result> results) {
+        Tally tally = new Tally();
+        results.forEach(result -> tally.add(result.verdict().tally()));
+        return tally;
     }
 
     private static void printTally(String size, List<Result> results) {
         if (results.isEmpty()) {
             return;
         }
-        Tally tally = new Tally();
-        results.forEach(result -> tally.add(result.verdict().tally()));
+        Tally tally = tallyOf(results);
         long cpuMillis = results.stream().mapToLong(Result::cpuNanos).sum() / results.size() / 1_000_000;
         System.out.println(
                 "\n" + results.size() + " " + size + " seeds, with " + cpuMillis + " ms of CPU time each:\n" + tally);

@@ -164,7 +164,6 @@ public final class Simulation {
         cluster.statefulSet().ifPresent(set -> report(PodsFollowTheirSize.class, set.settleAndCheck()));
         advance(SETTLE_NANOS);
         traffic.finish();
-        cluster.reachableQuorums().workloadEnded();
         cluster.backups().finish();
         advance(DRAIN_NANOS);
         if (cluster.scenario().has(Fault.DEAD_MEMBER)) {

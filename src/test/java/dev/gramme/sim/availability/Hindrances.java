@@ -35,12 +35,12 @@ final class Hindrances {
 
     private final SimCluster cluster;
     private final Recoveries recoveries;
-    private final PlainRequest request;
+    private final Demands request;
     private final NodeProcess asked;
     private final long beganNanos;
     private final SortedMap<NodeId, Set<Excuse>> byNode = new TreeMap<>();
 
-    Hindrances(SimCluster cluster, Recoveries recoveries, PlainRequest request, NodeProcess asked) {
+    Hindrances(SimCluster cluster, Recoveries recoveries, Demands request, NodeProcess asked) {
         this.cluster = cluster;
         this.recoveries = recoveries;
         this.request = request;
@@ -58,6 +58,10 @@ final class Hindrances {
 
     boolean mayBeSilent(NodeId node) {
         return byNode.containsKey(node) && !Collections.disjoint(of(node), SILENCING);
+    }
+
+    boolean isOutOfReach(NodeId node) {
+        return of(node).contains(Excuse.NODE_DOWN) || of(node).contains(Excuse.NODE_CUT_OFF);
     }
 
     /** Adds the present hindrances of these nodes, and returns those that have answered promptly so far. */
@@ -108,7 +112,7 @@ final class Hindrances {
         ClusterView view = node.process().view();
         addIf(!view.takesRequests(id) || !view.serves(asked.node()), node, Excuse.NOT_IN_RING);
         addIf(hasForgottenPurge(node), node, Excuse.NODE_RETURNING);
-        if (request.options().strict() && (request.isPut() || isAsked(node))) {
+        if (request.isStrict() && (request.isPut() || isAsked(node))) {
             boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
             addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
         }

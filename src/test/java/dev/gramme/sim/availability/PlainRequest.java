@@ -61,8 +61,11 @@ public record PlainRequest(KeyCommand command, int partition) {
         return command instanceof PutCommand;
     }
 
-    /** Whether a node that does not know the time must refuse the write. */
-    boolean needsTime() {
+    Demands demands() {
+        return new Demands(key(), partition, isPut(), options().strict(), isLocal(), needsTime());
+    }
+
+    private boolean needsTime() {
         return command instanceof PutCommand put
                 && (Bucket.isLastWriteWins(key())
                         || put.action().expiresMillis() != 0

@@ -20,11 +20,19 @@ public final class Recoveries {
     /** A node that hears from few others first doubts itself (Lifeguard's local health), and so needs longer. */
     public static final long MINORITY_DETECTION_NANOS = 9 * Timeline.SECOND;
 
+    /** A loop measures a pause from its last event, which may have been a tick half a second earlier. */
+    private static final long IDLE_NANOS = 650 * Timeline.MILLI;
+
     private static final long LONG_AGO = Long.MIN_VALUE / 2;
 
     private final SimCluster cluster;
     private final Map<NodeId, Long> absentNanos = new HashMap<>();
+    private final Map<NodeId, Long> pausedSinceNanos = new HashMap<>();
+
+    /** When each node was last in a pause that {@code StaleRequestGuard} may notice. */
     private final Map<NodeId, Long> pausedNanos = new HashMap<>();
+
+    private final Map<NodeId, Long> longPausedNanos = new HashMap<>();
     private long networkFaultNanos = LONG_AGO;
 
     public Recoveries(SimCluster cluster) {
@@ -39,13 +47,25 @@ public final class Recoveries {
                     || !node.process().view().takesRequests(node.id())) {
                 absentNanos.put(node.id(), now);
             }
-            if (node.isPaused()) {
-                pausedNanos.put(node.id(), now);
-            }
+            observePause(node, now);
         }
         if (!cluster.network().splits().isEmpty()
                 || !cluster.network().conditions().isReliable()) {
             networkFaultNanos = now;
+        }
+    }
+
+    private void observePause(SimNode node, long now) {
+        if (!node.isPaused()) {
+            pausedSinceNanos.remove(node.id());
+            return;
+        }
+        long gapNanos = now - pausedSinceNanos.computeIfAbsent(node.id(), first -> now) + IDLE_NANOS;
+        if (gapNanos >= Timeline.SECOND) {
+            pausedNanos.put(node.id(), now);
+        }
+        if (gapNanos >= cluster.limits().retryWindow().longPauseMillis() * Timeline.MILLI) {
+            longPausedNanos.put(node.id(), now);
         }
     }
 
@@ -57,7 +77,9 @@ public final class Recoveries {
 
     /** Whether a running node and the others may still be wrong about each other. */
     boolean mayBeMisjudged(SimNode node) {
-        return isWithin(Math.max(absentNanos(node), networkFaultNanos), MINORITY_DETECTION_NANOS + farNanos());
+        long returnedNanos = Math.max(absentNanos(node), networkFaultNanos);
+        return isWithin(
+                returnedNanos, (mustBeConfirmed(node.id()) ? DETECTION_NANOS : MINORITY_DETECTION_NANOS) + farNanos());
     }
 
     /** Whether no fault has begun or ended for so long that the node must know which others it can reach. */
@@ -87,6 +109,11 @@ public final class Recoveries {
     /** {@code StaleRequestGuard} refuses puts for half a second, from a loop's first event after the pause. */
     boolean mayRefuseAfterPause(NodeId node) {
         return isWithin(pausedNanos.getOrDefault(node, LONG_AGO), 600 * Timeline.MILLI);
+    }
+
+    /** After a pause that may outlast the memory of a strong key, the guard refuses such writes for three seconds. */
+    boolean mayRefuseAfterLongPause(NodeId node) {
+        return isWithin(longPausedNanos.getOrDefault(node, LONG_AGO), 3_100 * Timeline.MILLI);
     }
 
     /** The failure detector waits longer for each probe if zones are far apart. */

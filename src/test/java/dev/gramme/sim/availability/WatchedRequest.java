@@ -49,6 +49,7 @@ public final class WatchedRequest {
     private long hopMillis;
     private boolean hasDamagedOwner;
     private boolean wasCalledInvalid;
+    private boolean wasForwarded;
 
     public WatchedRequest(SimCluster cluster, Recoveries recoveries, NodeProcess asked, PlainRequest request) {
         this.cluster = cluster;
@@ -57,7 +58,7 @@ public final class WatchedRequest {
         this.request = request;
         this.beganNanos = cluster.timeline().nowNanos();
         this.beganCalm = recoveries.isCalmFor(asked.node());
-        this.hindrances = new Hindrances(cluster, recoveries, request, asked);
+        this.hindrances = new Hindrances(cluster, recoveries, request.demands(), asked);
         members.addAll(asked.topology().membersAndEvicted());
         members.add(asked.node());
         if (cluster.node(asked.node()).process() != asked) {
@@ -100,6 +101,7 @@ public final class WatchedRequest {
     public void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
         if (message instanceof Message.KeyRequest about && about.key().equals(request.key())) {
             messageIds.add(about.id());
+            wasForwarded |= about instanceof Message.CoordinatePut && from.equals(asked.node());
             if (!isTimely) {
                 hindrances.add(to, Excuse.MESSAGE_LOST);
             }
@@ -113,7 +115,7 @@ public final class WatchedRequest {
     }
 
     /** Returns why the request may have failed; null if it had to succeed. */
-    public @Nullable Excuse excuse() {
+    public @Nullable Excuse excuse(Object outcome) {
         if (isCrowded()) {
             return Excuse.OVERLOADED;
         }
@@ -137,7 +139,7 @@ public final class WatchedRequest {
         if (request.isLocal() && excuseForLocal() instanceof Excuse local) {
             return local;
         }
-        return excuseByTime();
+        return excuseByTime(outcome);
     }
 
     /** Whether the asked node had a full queue, or each owner that could have coordinated the put. */
@@ -188,12 +190,13 @@ public final class WatchedRequest {
                 : null;
     }
 
-    private @Nullable Excuse excuseByTime() {
+    private @Nullable Excuse excuseByTime(Object outcome) {
         boolean needsLastResorts =
                 needs.stream().anyMatch(need -> count(need.owners(), this::isTrusted) < need.count());
         WorstCase worst = worstCase(needsLastResorts);
         boolean mayTakeOver = owners().contains(asked.node()) || needsLastResorts;
-        if (request.mayBeInvalid() && mayTakeOver && worst.silentOwners() + worst.refusing() > 0) {
+        boolean isUnknown = outcome instanceof PutOutcome.Indeterminate && wasForwarded;
+        if (isUnknown && request.mayBeInvalid() && mayTakeOver && worst.silentOwners() + worst.refusing() > 0) {
             // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".
             return Excuse.WRITE_REFUSED;
         }
@@ -232,7 +235,7 @@ public final class WatchedRequest {
 
     /** Whether the failure detector has had its time, so that waiting for the node excuses nothing. */
     private boolean mustBeAvoided(NodeId node) {
-        return isCalm() && !Collections.disjoint(hindrances.of(node), Set.of(Excuse.NODE_DOWN, Excuse.NODE_CUT_OFF));
+        return isCalm() && hindrances.isOutOfReach(node);
     }
 
     private boolean isCalm() {

@@ -13,6 +13,7 @@ package dev.gramme.sim.availability;
 record WorstCase(long roundTrip, long far, int silentOwners, int silentOthers, int refusing) {
     private static final long REPLICA_TIMEOUT = 400;
     private static final long HEDGE = 20;
+    private static final long RIVAL_PAUSE = 160;
     private static final long LATE_TIMER = 50;
 
     /** Slow reads and fsyncs of healthy disks, or a document's wait for its previous version. */
@@ -32,6 +33,23 @@ record WorstCase(long roundTrip, long far, int silentOwners, int silentOthers, i
         }
         // The asked node may give up on a working coordinator after half of the time, and begin again itself.
         return left >= 2 * coordination + LOCAL_WORK;
+    }
+
+    /**
+     * A silent proposer costs at most half of the remaining time, or a timeout from its last report of progress. Then
+     * the next one ends its current round, and needs two polls.
+     *
+     * @param progressMillis when a silent proposer last reported progress; negative if none did
+     * @param rivalBallots each makes a proposer pause and begin again, but the growing pauses must end a duel
+     */
+    boolean proposalEndsWithin(long timeout, long progressMillis, int rivalBallots) {
+        long left = timeout - refusing * roundTrip;
+        for (int i = 0; i < silentOwners; i++) {
+            long reported = i == 0 && progressMillis >= 0 ? progressMillis + REPLICA_TIMEOUT + 4 * far : 0;
+            left -= Math.max(reported, Math.max(left / 2, 4 * far)) + LATE_TIMER;
+        }
+        long duel = Math.min(rivalBallots * (RIVAL_PAUSE + 2 * far + 2 * roundTrip), 4 * RIVAL_PAUSE + 20 * roundTrip);
+        return left >= 5 * roundTrip + duel + LOCAL_WORK;
     }
 
     /** See {@code GetSchedule}. A digest that differs costs a second round trip. */

@@ -3,19 +3,20 @@ package dev.gramme.sim.checks;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyCommand;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.availability.ActiveFaults;
 import dev.gramme.sim.availability.PlainRequest;
 import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.availability.WatchedRequest;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.Tally;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -35,7 +36,6 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
     private final Recoveries recoveries;
     private final Set<WatchedRequest> inFlight = new LinkedHashSet<>();
     private boolean hasBegun;
-    private boolean hasWorkloadEnded;
 
     public ReachableQuorumsSucceed(SimCluster cluster) {
         super(cluster.timeline());
@@ -49,9 +49,8 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         poll();
     }
 
-    /** Later requests meet a healed cluster. They are judged, but would flatter the shares in the tally. */
-    public void workloadEnded() {
-        hasWorkloadEnded = true;
+    public Recoveries recoveries() {
+        return recoveries;
     }
 
     private void poll() {
@@ -64,19 +63,24 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         if (hasBegun) {
             recoveries.observe();
             inFlight.forEach(WatchedRequest::observe);
+            cluster.strongMajorities().observe();
         }
     }
 
     /** Looks at a tiny queue at once, because it may be empty again a moment later. */
     public void queueFilled(NodeProcess process) {
         inFlight.forEach(request -> request.observeQueue(process));
+        cluster.strongMajorities().queueFilled(process);
     }
 
     private void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
         switch (message) {
             case Message.Requests bundle -> bundle.all().forEach(part -> sent(from, to, part, isTimely));
             case Message.Replies bundle -> bundle.all().forEach(part -> sent(from, to, part, isTimely));
-            default -> inFlight.forEach(request -> request.sent(from, to, message, isTimely));
+            default -> {
+                inFlight.forEach(request -> request.sent(from, to, message, isTimely));
+                cluster.strongMajorities().sent(from, to, message, isTimely);
+            }
         }
     }
 
@@ -86,12 +90,11 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         if (!hasBegun || Bucket.isStrong(key) || Bucket.isAboutIndexes(key)) {
             return answer;
         }
-        boolean isPut = command instanceof PutCommand;
         recoveries.observe();
         WatchedRequest request =
                 new WatchedRequest(cluster, recoveries, asked, new PlainRequest(command, cluster.partitionOf(key)));
         inFlight.add(request);
-        boolean isOfWorkload = !hasWorkloadEnded;
+        boolean isDuringFault = ActiveFaults.isAnyIn(cluster);
         Consumer<Object> end = outcome -> {
             if (inFlight.remove(request)) {
                 if (outcome instanceof PutOutcome.Failed failed
@@ -100,8 +103,8 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
                     addFinding(request + "; it was no hedge, but got " + outcome);
                 }
                 Excuse excuse = judge(request, outcome);
-                if (isOfWorkload) {
-                    tally().requested(isPut, excuse);
+                if (isDuringFault) {
+                    tally().requestedDuringFault(Tally.Requests.PLAIN, excuse);
                 }
             }
         };
@@ -119,7 +122,7 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         Excuse excuse =
                 outcome instanceof PutOutcome.Failed failed && failed.failure().isSameEverywhere()
                         ? Excuse.WRITE_REFUSED
-                        : request.excuse();
+                        : request.excuse(outcome);
         if (judges(excuse) && !(outcome instanceof PutOutcome.Written || outcome instanceof GetOutcome.Read)) {
             addFinding(request + "; it got " + outcome);
         }

@@ -9,7 +9,6 @@ import dev.gramme.model.item.ItemWrites;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
@@ -215,7 +214,10 @@ public final class ItemClient {
         NodeProcess process = random.pick(serving);
         boolean hasOlderOwners =
                 isUpgrading ? random.chance(0.5) : cluster.tampering().writesItemsWithReads();
-        long askedNanos = timeline.nowNanos();
+        MajoritiesAreServed.Watch watch = Bucket.isStrong(call.key())
+                ? cluster.strongMajorities()
+                        .watch(process, call.key(), /* isWrite= */ true, (int) (PATIENCE_NANOS / Timeline.MILLI))
+                : null;
         Returned returned = call.write().shown().returned();
         AwaitedResult awaited = new AwaitedResult(cluster);
         operation.sent();
@@ -229,8 +231,8 @@ public final class ItemClient {
                                     ? namesIn(ItemWrites.returnedBy(done))
                                     : null;
                     operation.answered(result, shown, timeline.nowNanos());
-                    if (Bucket.isStrong(call.key())) {
-                        judge(process.node(), call.key(), operation, answer, askedNanos);
+                    if (watch != null) {
+                        judge(watch, operation, answer);
                     }
                     then.accept(result);
                 })
@@ -244,17 +246,16 @@ public final class ItemClient {
                         reply));
     }
 
-    private void judge(NodeId asked, Key key, StrongOperation operation, @Nullable Answer answer, long askedNanos) {
-        MajoritiesAreServed checker = cluster.strongMajorities();
+    private void judge(MajoritiesAreServed.Watch watch, StrongOperation operation, @Nullable Answer answer) {
         if (isUpgrading) {
-            checker.excused(Excuse.OLDER_MEMBER);
+            watch.excused(Excuse.OLDER_MEMBER);
         } else if (window.isLate(operation)) {
-            checker.excused(Excuse.MESSAGE_LOST);
+            watch.excused(Excuse.MESSAGE_LOST);
         } else if (answer != null
                 && (answer.result.compareTo(Result.DONE) >= 0 || AwaitedResult.isLost(answer.outcome))) {
-            checker.decided(asked, key, askedNanos);
+            watch.decided();
         } else {
-            checker.unanswered(asked, key, operation + " got " + answer, askedNanos);
+            watch.undecided(operation + " got " + answer);
         }
     }
 

@@ -24,6 +24,7 @@ import dev.gramme.sim.Feature;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
+import dev.gramme.sim.checks.MajoritiesAreServed;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
@@ -215,7 +216,8 @@ public final class StrongClient {
 
     private void read(NodeProcess process, Key key) {
         StrongOperation read = record(key, StrongOperation.Kind.READ, StrongOperation.Condition.NONE);
-        long askedNanos = timeline.nowNanos();
+        MajoritiesAreServed.Watch watch =
+                cluster.strongMajorities().watch(process, key, /* isWrite= */ false, patienceMillis);
         read.sent();
         new ReplyOrTimeout<GetOutcome>(timeline, patienceNanos(), outcome -> {
                     if (outcome instanceof GetOutcome.Read found) {
@@ -227,7 +229,7 @@ public final class StrongClient {
                     } else {
                         read.answered(StrongOperation.Result.FAILED, null, timeline.nowNanos());
                     }
-                    ended(process, key, read, outcome instanceof GetOutcome.Read, outcome, askedNanos);
+                    ended(watch, read, outcome instanceof GetOutcome.Read, outcome);
                     begin();
                 })
                 .run(reply -> process.get(new GetCommand(key, options), reply));
@@ -295,7 +297,8 @@ public final class StrongClient {
 
     /** @param untilNanos when the last attempt must have begun */
     private void attempt(NodeProcess process, StrongOperation write, PutCommand command, int number, long untilNanos) {
-        long askedNanos = timeline.nowNanos();
+        MajoritiesAreServed.Watch watch =
+                cluster.strongMajorities().watch(process, command.key(), /* isWrite= */ true, patienceMillis);
         write.sent();
         new ReplyOrTimeout<PutOutcome>(timeline, patienceNanos(), outcome -> {
                     StrongOperation.Result result = resultOf(outcome);
@@ -304,7 +307,7 @@ public final class StrongClient {
                             : null;
                     write.answered(result, shown, timeline.nowNanos());
                     boolean isOpen = result.compareTo(StrongOperation.Result.DONE) < 0;
-                    ended(process, command.key(), write, !isOpen, outcome, askedNanos);
+                    ended(watch, write, !isOpen, outcome);
                     long pauseNanos = random.between(10, 500) * Timeline.MILLI;
                     boolean mayRepeat = number < MAX_ATTEMPTS && timeline.nowNanos() + pauseNanos < untilNanos;
                     if (mayRepeat && !finished && random.chance(isOpen ? 0.9 : LOST_ANSWER_SHARE)) {
@@ -366,19 +369,13 @@ public final class StrongClient {
     }
 
     private void ended(
-            NodeProcess process,
-            Key key,
-            StrongOperation operation,
-            boolean isDecided,
-            @Nullable Object outcome,
-            long askedNanos) {
-        if (patienceMillis != LONG_TIMEOUT_MILLIS || window.isLate(operation)) {
-            cluster.strongMajorities()
-                    .excused(window.isLate(operation) ? Excuse.MESSAGE_LOST : Excuse.DEADLINE_TOO_SHORT);
+            MajoritiesAreServed.Watch watch, StrongOperation operation, boolean isDecided, @Nullable Object outcome) {
+        if (window.isLate(operation)) {
+            watch.excused(Excuse.MESSAGE_LOST);
         } else if (isDecided) {
-            cluster.strongMajorities().decided(process.node(), key, askedNanos);
+            watch.decided();
         } else {
-            cluster.strongMajorities().unanswered(process.node(), key, operation + " got " + outcome, askedNanos);
+            watch.undecided(operation + " got " + outcome);
         }
     }
 }

@@ -60,8 +60,8 @@ public enum Excuse {
     OVERLOADED,
     /** The store refused the write itself, such as the late copy of a hedged one. */
     WRITE_REFUSED,
-    /** Nodes may have disagreed about a strong key's proposer, because a fault had just begun or ended. */
-    RECENT_FAULT,
+    /** The deadline left no time for the pauses of rival proposers. */
+    PROPOSERS_COMPETED,
     /** Half of a strong key's owners could not vote. */
     NO_MAJORITY
 }

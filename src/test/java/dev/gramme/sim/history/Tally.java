@@ -1,5 +1,6 @@
 package dev.gramme.sim.history;
 
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -10,6 +11,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Counts the operations that each checker has judged and excused, so that one which checks nothing is noticed. */
 public final class Tally {
+    /** The kinds of request whose success is demanded during faults. */
+    public enum Requests {
+        PLAIN,
+        STRONG;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT) + " requests";
+        }
+    }
+
     private static final class Counts {
         private long judged;
         private final Map<Excuse, Long> excused = new EnumMap<>(Excuse.class);
@@ -19,21 +31,27 @@ public final class Tally {
             more.excused.forEach((excuse, times) -> excused.merge(excuse, times, Long::sum));
         }
 
-        double judgedShare() {
+        double judgedPercent() {
             long all = judged
                     + excused.values().stream().mapToLong(Long::longValue).sum();
-            return (double) judged / Math.max(1, all);
+            return 100.0 * judged / Math.max(1, all);
         }
 
         @Override
         public String toString() {
-            return "judged " + judged + (excused.isEmpty() ? "" : ", excused " + excused);
+            return "judged " + judged
+                    + (excused.isEmpty()
+                            ? ""
+                            : String.format(Locale.ROOT, " (%.1f%%), excused %s", judgedPercent(), excused));
         }
     }
 
     private final Map<Class<?>, Counts> counts = new HashMap<>();
-    private final Counts puts = new Counts();
-    private final Counts gets = new Counts();
+    private final Map<Requests, Counts> duringFaults = new EnumMap<>(Requests.class);
+
+    private Counts of(Requests kind) {
+        return duringFaults.computeIfAbsent(kind, each -> new Counts());
+    }
 
     private Counts of(Class<?> checker) {
         return counts.computeIfAbsent(checker, each -> new Counts());
@@ -63,14 +81,25 @@ public final class Tally {
         return excuse == null;
     }
 
-    /** Counts a plain put or get towards the share of those that had to succeed. */
-    public void requested(boolean isPut, @Nullable Excuse excuse) {
-        Counts requests = isPut ? puts : gets;
+    /** Counts a request that was sent while a fault was active, towards the share of those that had to succeed. */
+    public void requestedDuringFault(Requests kind, @Nullable Excuse excuse) {
+        Counts requests = of(kind);
         if (excuse == null) {
             requests.judged++;
         } else {
             requests.excused.merge(excuse, 1L, Long::sum);
         }
+    }
+
+    public double judgedPercent(Requests kind) {
+        return of(kind).judgedPercent();
+    }
+
+    /** By the names of the checkers. One that has met no operation has 0. */
+    public Map<String, Double> judgedPercents() {
+        return counts.keySet().stream()
+                .collect(Collectors.toMap(
+                        Class::getSimpleName, checker -> of(checker).judgedPercent()));
     }
 
     public long judgedBy(Class<?> checker) {
@@ -88,8 +117,7 @@ public final class Tally {
 
     public void add(Tally other) {
         other.counts.forEach((checker, more) -> of(checker).add(more));
-        puts.add(other.puts);
-        gets.add(other.gets);
+        other.duringFaults.forEach((kind, more) -> of(kind).add(more));
     }
 
     /** Returns a line for each checker, and the shares of the requests that had to succeed. */
@@ -99,12 +127,8 @@ public final class Tally {
                         .map(each -> each.getKey().getSimpleName() + " " + each.getValue())
                         .sorted()
                         .collect(Collectors.joining("\n"))
-                + share("puts", puts)
-                + share("gets", gets);
-    }
-
-    private static String share(String name, Counts requests) {
-        return String.format(
-                Locale.ROOT, "\n%.1f%% of plain %s had to succeed: %s", 100 * requests.judgedShare(), name, requests);
+                + Arrays.stream(Requests.values())
+                        .map(kind -> "\nOf the " + kind + " during faults: " + of(kind))
+                        .collect(Collectors.joining());
     }
 }

@@ -22,6 +22,7 @@ import dev.gramme.sim.checks.IndexesEqualTheirValues;
 import dev.gramme.sim.checks.ItemUpdatesCountOnce;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
 import dev.gramme.sim.checks.LossesHaveWitnesses;
+import dev.gramme.sim.checks.MajoritiesAreServed;
 import dev.gramme.sim.checks.NoLockIsLeft;
 import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
 import dev.gramme.sim.checks.ReachableQuorumsSucceed;
@@ -370,6 +371,8 @@ enum Mutant {
             "strong keys at durability interval", VotesAreDurable.class, DiskMutants.AcknowledgesBeforeFsync::new),
     FORGETS_BALLOTS(
             "strong keys despite isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsBallots::new),
+    WAITS_FOR_SILENT_PROPOSER(
+            "strong keys despite isolated nodes", MajoritiesAreServed.class, StrongMutants.WaitsForSilentProposer::new),
     FORGETS_STRONG_REQUESTS(
             "strong keys despite crashes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsRequests::new),
     TAKES_LATE_WRITES_FOR_FRESH(

@@ -7,12 +7,16 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.history.Bucket;
+import java.util.List;
 import java.util.function.UnaryOperator;
 
 /** Mutants that break the rules of strong buckets. The model in {@code strong.model} breaks those of rarer races. */
@@ -75,6 +79,19 @@ final class StrongMutants {
                             new Message.CoordinatePut(
                                     put.id(), command.withRequestTime(0, 0), put.fence(), put.bootId()))
                     : event;
+        }
+    }
+
+    /** A node turns to the next proposer only when the failure detector has noticed the silent one. */
+    static final class WaitsForSilentProposer implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .filter(effect -> !(cause instanceof DataEvent.Tick
+                            && effect instanceof DataEffect.Send send
+                            && send.message() instanceof Message.CoordinatePut put
+                            && Bucket.isStrong(put.key())))
+                    .toList();
         }
     }
 

@@ -1,0 +1,103 @@
+package dev.gramme.sim;
+
+import dev.gramme.sim.history.Tally;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The least share of its operations that each checker must judge in a campaign, so that no excuse grows unnoticed. */
+final class Floors {
+    /** In a smaller campaign, a few seeds with many excuses decide the shares. */
+    static final int MIN_SEEDS = 1_000;
+
+    /** The floor of a checker without a row, in percent. */
+    private static final int USUAL_PERCENT = 97;
+
+    /** In percent. A campaign of at least {@link #MIN_SEEDS} prints a new table. */
+    static final Floors RECORDED = new Floors("""
+            94 AcknowledgedWritesSurvive
+            92 BatchesAreStoredWhole
+            95 ChangesStay
+            96 CountersAreExact
+            96 DeletedValuesStayDeleted
+            0 DocumentsExpireWhole
+            95 ListsKeepAppends
+            67 MajoritiesAreServed
+            76 ReachableQuorumsSucceed
+            0 RepeatsChangeNothing
+            90 SloppyReadsSeeOwners
+            96 StreamsShowEveryChange
+            94 StrictListingsHideDeletes
+            96 StrictListingsSeeWrites
+            95 StrictReadsSeeWrites
+            96 StrongKeysAreLinearizable
+            83 StrongPages
+            39 TimeFollowsMajority
+            94 TransactionsAreSerializable
+            95 WritersSeeTheirWrites
+            70 plain requests in large seeds
+            70 plain requests in small seeds
+            50 strong requests in large seeds
+            50 strong requests in small seeds
+            """);
+
+    private final Map<String, Integer> percents;
+
+    Floors(String table) {
+        this.percents = table.lines()
+                .map(row -> row.strip().split(" ", 2))
+                .collect(Collectors.toMap(row -> row[1], row -> Integer.parseInt(row[0])));
+    }
+
+    /** Returns the judged share of each checker, and of each kind of request during faults, in percent. */
+    static SortedMap<String, Double> sharesOf(Tally small, Tally large) {
+        Tally all = new Tally();
+        all.add(small);
+        all.add(large);
+        SortedMap<String, Double> shares = new TreeMap<>(all.judgedPercents());
+        for (Tally.Requests kind : Tally.Requests.values()) {
+            shares.put(kind + " in small seeds", small.judgedPercent(kind));
+            shares.put(kind + " in large seeds", large.judgedPercent(kind));
+        }
+        return shares;
+    }
+
+    List<String> violations(SortedMap<String, Double> shares) {
+        return shares.entrySet().stream()
+                .filter(share -> share.getValue() < floorOf(share.getKey()))
+                .map(share -> String.format(
+                        Locale.ROOT,
+                        "%s: judged %.1f%%, below the floor of %d%%",
+                        share.getKey(),
+                        share.getValue(),
+                        floorOf(share.getKey())))
+                .toList();
+    }
+
+    private int floorOf(String name) {
+        return percents.getOrDefault(name, USUAL_PERCENT);
+    }
+
+    /** Returns floors that let the excused part of each share grow by a third, and by two points more. */
+    static String tableFor(SortedMap<String, Double> shares) {
+        StringBuilder table = new StringBuilder();
+        shares.forEach((name, percent) -> {
+            int floor = (int) Math.max(targetOf(name), percent - (100 - percent) / 3 - 2);
+            if (floor < USUAL_PERCENT) {
+                table.append(floor).append(' ').append(name).append('\n');
+            }
+        });
+        return table.toString();
+    }
+
+    /** No table lets the checkers demand less of the requests during faults. */
+    private static int targetOf(String name) {
+        if (name.startsWith(Tally.Requests.PLAIN.toString())) {
+            return 70;
+        }
+        return name.startsWith(Tally.Requests.STRONG.toString()) ? 50 : 0;
+    }
+}
