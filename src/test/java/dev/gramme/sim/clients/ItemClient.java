@@ -214,6 +214,7 @@ public final class ItemClient {
         NodeProcess process = random.pick(serving);
         boolean hasOlderOwners =
                 isUpgrading ? random.chance(0.5) : cluster.tampering().writesItemsWithReads();
+        long askedNanos = timeline.nowNanos();
         MajoritiesAreServed.Watch watch = Bucket.isStrong(call.key())
                 ? cluster.strongMajorities()
                         .watch(process, call.key(), /* isWrite= */ true, (int) (PATIENCE_NANOS / Timeline.MILLI))
