@@ -26,8 +26,8 @@ import java.util.stream.IntStream;
  *   <li>The log begins a new segment.
  *   <li>The memtables of some partitions, or of all, are written to their files, and each file is fsynced; then the
  *       hints.
- *   <li>The {@linkplain CheckpointFile mark} names the valid version of each file, and which segments some file still
- *       needs.
+ *   <li>The log is fsynced. Then the {@linkplain CheckpointFile mark} names the valid version of each file, and which
+ *       segments some file still needs.
  *   <li>The older segments are deleted.
  * </ol>
  *
@@ -84,7 +84,7 @@ final class Checkpoint {
         this.pace = pace;
         this.space = space;
         this.damagedSegments = damagedSegments;
-        this.mark = new CheckpointFileWriter(stores, marked, writer);
+        this.mark = new CheckpointFileWriter(stores, marked, writer, log);
     }
 
     boolean hasMark() {

@@ -2,9 +2,11 @@ package dev.gramme.storage;
 
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.storage.file.StateFile;
+import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.MemtableFlusher;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.util.SortedMap;
 
@@ -19,7 +21,8 @@ final class CheckpointFileWriter {
     private final StorageContext context;
     private final StateAndHintStores stores;
     private final MemtableFlusher flusher;
-    private final LogWriter log;
+    private final LogWriter writer;
+    private final CommitLog log;
 
     private volatile boolean hasWritten;
     /** The segments that the files need, as the mark on the disk says. */
@@ -31,7 +34,8 @@ final class CheckpointFileWriter {
     private SortedMap<Integer, PurgeFence> restoreFences;
 
     /** @param needed as the mark on the disk says */
-    CheckpointFileWriter(StateAndHintStores stores, NeededSegments needed, LogWriter log) {
+    CheckpointFileWriter(StateAndHintStores stores, NeededSegments needed, LogWriter writer, CommitLog log) {
+        this.writer = writer;
         this.log = log;
         this.context = stores.context();
         this.stores = stores;
@@ -65,9 +69,6 @@ final class CheckpointFileWriter {
 
     /** Writes the mark with the files as they are now, which still need the same segments. */
     synchronized void rewrite() throws IOException {
-        if (!log.broken().isEmpty()) {
-            throw new IOException("the log has failed, and may lack what the mark would rely on");
-        }
         write(needed);
     }
 
@@ -79,6 +80,7 @@ final class CheckpointFileWriter {
         // may still be lost.
         SortedMap<Integer, StateFile.FileVersion> versions = versions();
         stores.partitionFiles().known().fsyncDirectory();
+        awaitLog();
         new CheckpointFile(nowNeeded, versions, /* namesAllFiles= */ true, purgedFences, promisedFences, restoreFences)
                 .write(context.directory().smallFile("checkpoint"));
         context.unavailableFiles().used(context.directory().checkpointFile());
@@ -86,6 +88,23 @@ final class CheckpointFileWriter {
         context.marked().written(versions);
         needed = nowNeeded;
         hasWritten = true;
+    }
+
+    /**
+     * The files are flushed one after the other while writes go on, so they may hold only a part of a log record:
+     * a state without its pending update, or the removal of a hint without the state that has absorbed it. Only the log
+     * can supply the rest after a power failure.
+     */
+    private void awaitLog() throws IOException {
+        try {
+            log.fsync();
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("stopped while waiting for the log");
+        }
+        if (!writer.broken().isEmpty()) {
+            throw new IOException("the log has failed, and may lack what the mark would rely on");
+        }
     }
 
     /** Omits files that are about to be removed: if the checkpoint didn't finish, they would seem to be missing. */

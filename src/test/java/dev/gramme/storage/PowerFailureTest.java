@@ -113,6 +113,37 @@ class PowerFailureTest {
         assertTrue(isFound);
     }
 
+    @Test
+    void a_checkpoint_keeps_no_half_of_a_record_that_was_written_between_two_of_its_files() throws IOException {
+        VersionSet hinted = Fixture.state(9, "for this node");
+        for (int seed = 1; seed <= 8; seed++) {
+            Path directory = temporary.resolve("half" + seed);
+            StorageSettings settings = settings(directory).withDurability(Durability.INTERVAL, 60_000);
+            PowerFailureDisk disk = new PowerFailureDisk(seed);
+            NodeStorage storage = NodeStorage.open(settings, disk);
+            persistNow(storage, new Mutation.SetHint(0, key(0), OTHER, hinted), set(1, Fixture.state(1, "one")));
+            AtomicBoolean isAbsorbed = new AtomicBoolean();
+            disk.fsyncing = name -> {
+                // The checkpoint has passed partition 0, and has not come to the hints yet.
+                if (name.equals("0001.mv") && !isAbsorbed.getAndSet(true)) {
+                    persistNow(storage, set(0, hinted), new Mutation.DropHint(0, key(0), OTHER));
+                }
+                return null;
+            };
+            assertTrue(storage.checkpoint() && isAbsorbed.get());
+            disk.left.set(0);
+            storage.crash();
+            disk.failPower(directory);
+
+            try (NodeStorage recovered = NodeStorage.open(settings)) {
+                assertTrue(
+                        hinted.equals(read(recovered, 0))
+                                || hinted.equals(recovered.hints().read(0, key(0), OTHER)),
+                        "seed " + seed + " has neither the hint nor the state");
+            }
+        }
+    }
+
     private final class Run {
         private final Random random;
         private final boolean isLying;

@@ -118,6 +118,7 @@ class UnavailableFileTest {
                 next += Fixture.PARTITIONS;
             }
             assertEquals(Outcome.DURABLE, persistNow(storage, set(2, state(2, "elsewhere"))));
+            assertFalse(storage.checkpoint(), "the checkpoint finds the file unavailable");
             int unknown = next;
             assertThrows(StoreBrokenException.class, () -> read(storage, unknown));
             assertEquals(VersionSet.EMPTY, read(storage, 2 + Fixture.PARTITIONS));

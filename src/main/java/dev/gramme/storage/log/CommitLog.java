@@ -80,6 +80,12 @@ public final class CommitLog implements AutoCloseable {
     /** Since when records have been waiting without any of them being written; 0 if none waits. */
     private volatile long stalledSinceNanos;
 
+    /** Counts of records since the start: those queued, those that {@link #fsync} awaits, and those it has got. */
+    private long appendedRecords;
+
+    private long awaitedRecords;
+    private long fsyncedRecords;
+
     private boolean rollRequested;
     private boolean closing;
     /** The status that was last reported through {@link #onStatusChange}. */
@@ -142,6 +148,7 @@ public final class CommitLog implements AutoCloseable {
             queue.add(new Entry(
                     encoded, mutations.size(), bytes, Mutation.mustBeForced(mutations), freesSpace, bases, done));
             refusedBases.queued(bases);
+            appendedRecords++;
             queuedMutations += mutations.size();
             queuedBytes += bytes;
             if (stalledSinceNanos == 0) {
@@ -210,6 +217,41 @@ public final class CommitLog implements AutoCloseable {
         return writer.segment();
     }
 
+    /** Waits until each record that was queued before is fsynced or refused, even if the log should pause. */
+    public void fsync() throws InterruptedException {
+        synchronized (lock) {
+            long awaited = appendedRecords;
+            awaitedRecords = awaited;
+            lock.notifyAll();
+            while (fsyncedRecords < awaited && thread.isAlive()) {
+                lock.wait(100);
+            }
+        }
+    }
+
+    /** Serves {@link #fsync} as soon as the awaited records have left the queue. */
+    private void fsyncIfAwaited() {
+        long written;
+        synchronized (lock) {
+            written = appendedRecords - queue.size();
+            if (!isFsyncAwaited() || written < awaitedRecords) {
+                return;
+            }
+        }
+        if (writer.hasUnsynced()) {
+            writer.force();
+            reportStatus();
+        }
+        synchronized (lock) {
+            fsyncedRecords = written;
+            lock.notifyAll();
+        }
+    }
+
+    private boolean isFsyncAwaited() {
+        return fsyncedRecords < awaitedRecords;
+    }
+
     private void run() {
         try {
             while (true) {
@@ -242,6 +284,7 @@ public final class CommitLog implements AutoCloseable {
     /** Waits for a group to write. Returns null when the log is closing and the queue is empty. */
     private @Nullable List<Entry> take() throws InterruptedException {
         while (true) {
+            fsyncIfAwaited();
             boolean roll;
             LogPause waitedFor;
             long beganNanos = System.nanoTime();
@@ -277,7 +320,7 @@ public final class CommitLog implements AutoCloseable {
 
     /** Why the queued records must wait; null if there are none, or if they need not. */
     private @Nullable LogPause pauseOfQueue() {
-        return queue.isEmpty() || closing || !writer.isWritable() ? null : pause.get();
+        return queue.isEmpty() || closing || isFsyncAwaited() || !writer.isWritable() ? null : pause.get();
     }
 
     /**
@@ -285,7 +328,7 @@ public final class CommitLog implements AutoCloseable {
      * it.
      */
     private long waitMillis() {
-        if (writer.isWritable() != wasWritable) {
+        if (writer.isWritable() != wasWritable || isFsyncAwaited()) {
             return -1;
         }
         if (!queue.isEmpty()) {
