@@ -103,7 +103,7 @@ final class AgeCheck {
         return !manifest.content().unanswered().isEmpty()
                 && manifest.content().scope().equals(Manifest.CLUSTER_SCOPE)
                 && partitions.stream()
-                        .allMatch(partition -> target.receivers()
+                        .allMatch(partition -> target.members()
                                 .accepting(dated, partition, manifest.partitions())
                                 .isPresent());
     }

@@ -84,7 +84,7 @@ final class ParallelRestore {
 
     /** Returns a client for the members that accept the file; empty if it is too old for all of them. */
     private Optional<RestClient> receivers(BackupManifest.File file) {
-        return target.receivers().accepting(options.apply(file).fence(), file.partition(), manifest.partitions());
+        return target.members().accepting(options.apply(file).fence(), file.partition(), manifest.partitions());
     }
 
     private boolean isDone(BackupManifest.File file) {
@@ -173,7 +173,7 @@ final class ParallelRestore {
         RestoreTarget.Answer answer;
         try {
             // A file that an earlier run restored is read back even if it has become too old since.
-            answer = target.send(receivers(file).orElseGet(target.receivers()::all), page, ofFile, giveUp);
+            answer = target.send(receivers(file).orElseGet(target.members()::newest), page, ofFile, giveUp);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("the restore was interrupted", e);

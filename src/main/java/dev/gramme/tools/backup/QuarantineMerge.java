@@ -7,6 +7,7 @@ import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.restore.BackupContents;
+import dev.gramme.protocol.backup.restore.RestoreDelivery.Next;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.protocol.codec.BackupPage;
@@ -78,7 +79,7 @@ public final class QuarantineMerge {
     }
 
     private RestClient receivers(QuarantinedFile file) throws IOException {
-        return target.receivers()
+        return target.members()
                 .accepting(fence, file.partition(), target.partitions())
                 .orElseThrow(
                         () -> new IOException(file.path() + " may have deleted values whose tombstones were purged."
@@ -107,11 +108,13 @@ public final class QuarantineMerge {
     }
 
     private void merge(RestorePlan plan) throws IOException, InterruptedException {
+        Next next;
         do {
             keyCount = 0;
             sendAll(plan, /* isCheck= */ false);
-        } while (!target.members().awaitHints(settings.giveUp(), line));
-        if (target.receivers().canReadBack()) {
+            next = target.members().awaitHints(settings.giveUp(), line);
+        } while (next == Next.SEND_AGAIN);
+        if (next == Next.READ_BACK) {
             sendAll(plan, /* isCheck= */ true);
         }
         line.end(Units.count(files.size(), "file") + " sent");

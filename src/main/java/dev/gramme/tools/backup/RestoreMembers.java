@@ -1,108 +1,168 @@
 package dev.gramme.tools.backup;
 
+import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.model.text.Units;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.backup.restore.MemberPoll;
+import dev.gramme.protocol.backup.restore.MemberStatus;
+import dev.gramme.protocol.backup.restore.Receivers;
+import dev.gramme.protocol.backup.restore.RestoreDelivery;
+import dev.gramme.protocol.backup.restore.RestoreDelivery.Next;
 import dev.gramme.tools.ProgressLine;
-import dev.gramme.tools.backup.source.MemberPoll;
 import dev.gramme.tools.rest.MemberAddress;
 import dev.gramme.tools.rest.RestClient;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The members that take part in a restore. It goes on without dead ones, as long as most owners of each partition run.
- * The set changes only in {@link #awaitHints}, during which no other thread may use it.
+ * Talks to the members that take part in a restore, as {@link RestoreDelivery} and {@link Receivers} decide. The set
+ * changes only in {@link #awaitHints}, during which no other thread may use it.
  */
 final class RestoreMembers {
-    private static final long POLL_MILLIS = 200;
-
     private final RestClient nodes;
-    private final Map<MemberAddress, RestClient> clients = new LinkedHashMap<>();
+    private final List<MemberAddress> up;
+    /** By the ids of the members over which each spreads its requests. */
+    private final Map<List<String>, RestClient> clients = new ConcurrentHashMap<>();
+
     private final MemberPoll atStart;
-    private MemberPoll latest;
-    private Receivers receivers;
+    private final @Nullable String clusterId;
+    private final RestoreDelivery delivery;
 
     RestoreMembers(RestClient nodes, List<MemberAddress> up) {
         this.nodes = nodes;
-        up.forEach(member -> clients.put(member, nodes.to(member.url())));
-        this.atStart = MemberPoll.ask(clients);
-        if (atStart.answers().isEmpty()) {
+        this.up = up;
+        List<String> ids = up.stream().map(MemberAddress::id).toList();
+        Map<String, BackupOverview> answers = ask(ids);
+        if (answers.isEmpty()) {
             throw failure("no member of the ring answers. Check the members with 'gramme cluster status'");
         }
-        this.latest = atStart;
-        this.receivers = new Receivers(nodes, atStart.answers());
+        this.atStart = pollOf(answers);
+        this.clusterId = answers.values().stream()
+                .flatMap(each -> Stream.ofNullable(each.clusterId()))
+                .findFirst()
+                .orElse(null);
+        this.delivery = new RestoreDelivery(ids, atStart);
+    }
+
+    private Map<String, BackupOverview> ask(List<String> members) {
+        Map<String, BackupOverview> answers = new LinkedHashMap<>();
+        for (String member : members) {
+            try {
+                answers.put(member, client(List.of(member)).get("/v1/backup", BackupOverview.class));
+            } catch (RestClient.RequestFailedException away) {
+                // The restore waits for it, unless the others find it dead.
+            }
+        }
+        return answers;
+    }
+
+    private static MemberPoll pollOf(Map<String, BackupOverview> answers) {
+        Map<String, MemberStatus> statuses = new LinkedHashMap<>();
+        answers.forEach((member, overview) -> statuses.put(member, statusOf(overview)));
+        return new MemberPoll(statuses);
+    }
+
+    private static MemberStatus statusOf(BackupOverview overview) {
+        return new MemberStatus(
+                overview.node(),
+                overview.format(),
+                overview.keptKeys(),
+                overview.filters(),
+                overview.partitions(),
+                overview.stamps(),
+                overview.restoreStamps(),
+                overview.hints(),
+                Objects.requireNonNullElse(overview.hintsByOwner(), Map.of()),
+                overview.down(),
+                overview.partitionsWithoutMajority());
+    }
+
+    private RestClient client(List<String> members) {
+        return clients.computeIfAbsent(
+                members,
+                ids -> nodes.to(up.stream()
+                        .filter(member -> ids.contains(member.id()))
+                        .map(MemberAddress::url)
+                        .toArray(String[]::new)));
     }
 
     /** A separate client for each, for questions that all of them must answer. */
     List<RestClient> each() {
-        return List.copyOf(clients.values());
+        return delivery.members().stream().map(id -> client(List.of(id))).toList();
+    }
+
+    /** Returns a client for {@link Receivers#all}. */
+    RestClient newest() {
+        return client(receivers().all());
+    }
+
+    /** Returns a client for {@link Receivers#accepting}; empty if the backup is too old for all. */
+    Optional<RestClient> accepting(PurgeFence fence, int partition, int partitions) {
+        List<String> members = receivers().accepting(fence, partition, partitions);
+        return members.isEmpty() ? Optional.empty() : Optional.of(client(members));
     }
 
     MemberPoll atStart() {
         return atStart;
     }
 
+    /** Null if no member knows one. */
+    @Nullable
+    String clusterId() {
+        return clusterId;
+    }
+
     Receivers receivers() {
-        return receivers;
+        return delivery.receivers();
     }
 
     void requireMajorities() {
-        if (!latest.haveMajorities()) {
+        if (!delivery.latest().haveMajorities()) {
             throw failure("a restore needs most owners of each partition, but these members are down: "
-                    + String.join(", ", latest.dead()) + ". Start or replace them, and run the same command again");
+                    + String.join(", ", delivery.latest().dead())
+                    + ". Start or replace them, and run the same command again");
         }
     }
 
     /**
-     * Waits until the restored states have reached all their running owners. Each member must be seen without hints
-     * once, but not all at the same time: while the hints for a dead member expire, clients' writes keep adding some.
+     * Waits until the restored states have reached all their running owners, or must be sent again.
      *
-     * @param giveUp how long to wait while the number of hints does not fall. A member has half of it to restart
-     * @return false if all states must be sent again, because a member that may have their only copy has died
+     * @return {@code SEND_AGAIN}, {@code READ_BACK} or {@code FINISH}
      * @throws RestClient.RequestFailedException if it gives up
      */
-    boolean awaitHints(Duration giveUp, ProgressLine line) throws InterruptedException {
-        Map<String, Long> fewestByMember = new HashMap<>();
-        long fewest = Long.MAX_VALUE;
-        long sinceNanos = System.nanoTime();
-        while (true) {
-            latest = MemberPoll.ask(clients);
-            List<String> silent = clients.keySet().stream()
-                    .filter(member -> !latest.answers().containsKey(member.url()))
-                    .map(MemberAddress::id)
-                    .toList();
-            latest.deliverableHints().forEach((url, count) -> fewestByMember.merge(url, count, Math::min));
-            long hints =
-                    fewestByMember.values().stream().mapToLong(Long::longValue).sum();
-            if (silent.isEmpty() && hints == 0 && latest.haveMajorities()) {
-                return true;
-            }
-            if (silent.isEmpty() && hints < fewest) {
-                fewest = hints;
-                sinceNanos = System.nanoTime();
-            }
-            long waitedNanos = System.nanoTime() - sinceNanos;
-            boolean haveDied = !silent.isEmpty() && latest.dead().containsAll(silent);
-            if (haveDied && latest.haveMajorities() && waitedNanos >= giveUp.toNanos() / 2) {
-                line.end(String.join(", ", silent) + " went down during the restore; sending all records again");
-                clients.keySet().removeIf(member -> silent.contains(member.id()));
-                receivers = new Receivers(nodes, latest.answers());
-                return false;
-            }
-            if (waitedNanos > giveUp.toNanos()) {
-                requireMajorities();
-                throw failure(
-                        describeWait(silent, hints)
-                                + ".\nCheck the members with 'gramme doctor', and run the same command again. It sends all records again");
-            }
+    Next awaitHints(Duration giveUp, ProgressLine line) throws InterruptedException {
+        delivery.sent(System.nanoTime());
+        Next next = poll(giveUp);
+        while (next == Next.POLL) {
             line.show("all records are stored; "
-                    + (silent.isEmpty()
-                            ? Units.count(hints, "hint") + " left to deliver"
+                    + (delivery.silent().isEmpty()
+                            ? Units.count(delivery.hints(), "hint") + " left to deliver"
                             : "waiting for a member to answer"));
-            Thread.sleep(POLL_MILLIS);
+            Thread.sleep(RestoreDelivery.POLL_MILLIS);
+            next = poll(giveUp);
         }
+        if (next == Next.GIVE_UP) {
+            requireMajorities();
+            throw failure(
+                    describeWait(delivery.silent(), delivery.hints())
+                            + ".\nCheck the members with 'gramme doctor', and run the same command again. It sends all records again");
+        }
+        if (next == Next.SEND_AGAIN) {
+            line.end(String.join(", ", delivery.silent()) + " went down during the restore; sending all records again");
+        }
+        return next;
+    }
+
+    private Next poll(Duration giveUp) {
+        MemberPoll poll = pollOf(ask(delivery.members()));
+        return delivery.polled(poll, System.nanoTime(), giveUp.toNanos());
     }
 
     private static String describeWait(List<String> silent, long hints) {
@@ -113,7 +173,7 @@ final class RestoreMembers {
     }
 
     void warnOfDead() {
-        for (String member : latest.dead()) {
+        for (String member : delivery.latest().dead()) {
             System.err.println(
                     "gramme: warning: " + member
                             + " is down, so its share of the records is one copy short until it returns, or is evicted or replaced");

@@ -6,6 +6,7 @@ import dev.gramme.api.backup.RestoredKeys;
 import dev.gramme.model.text.Printable;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.PartitionChoice;
+import dev.gramme.protocol.backup.restore.RestoreDelivery.Next;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.protocol.backup.restore.UnverifiedLeaves;
@@ -140,11 +141,17 @@ public final class RestoreRun {
             // A later run that has these buckets must not skip the files that this one sends without them.
             progress = resumption.loadProgress(target, scope);
         }
+        Next next;
         do {
             write(writes.apply(progress).limitTo(choice), progress);
-        } while (!target.members().awaitHints(settings.giveUp(), line));
-        if (readBack(choice, age) instanceof String failure) {
-            throw new FailedException(failure);
+            next = target.members().awaitHints(settings.giveUp(), line);
+        } while (next == Next.SEND_AGAIN);
+        String failure = next == Next.READ_BACK ? readBack(choice, age) : null;
+        if (!isPlanUnchanged() && failure == null) {
+            failure = "a table was deleted or created during the restore";
+        }
+        if (failure != null) {
+            throw new FailedException(failure + "\nRun the same command again");
         }
         return finish(choice, accessKeys, mark, /* isFirst= */ firstRestore == null);
     }
@@ -235,35 +242,31 @@ public final class RestoreRun {
         progress.forget();
     }
 
-    /**
-     * Lets the nodes read the states back. Then it plans again, to check that each bucket would still go where it was
-     * sent: a table gets another bucket each time that it is created. Returns the error message, or null.
-     */
+    /** Lets the nodes read the states back. Returns the error message, or null. */
     private @Nullable String readBack(PartitionChoice choice, AgeCheck age) throws InterruptedException {
-        String failure = null;
-        if (target.receivers().canReadBack()) {
-            ParallelRestore reads = new ParallelRestore(
-                    backup,
-                    target,
-                    plan,
-                    /* progress= */ null,
-                    kept,
-                    settings.giveUp(),
-                    file -> new RestoreOptions(age.fence(file), !isInPlace, /* isCheck= */ true));
-            if (UnverifiedLeaves.areComparable(plan, manifest.partitions(), target.partitions())
-                    && manifest.files().stream().anyMatch(OwnerLeaves::isWorthwhile)) {
-                reads.skipVerified(new OwnerLeaves(target));
-            }
-            failure = reads.limitTo(choice)
-                    .run(settings.concurrency(), () -> line.show("reading back: " + reads.progress()));
-            line.end("reading back: " + reads.progress());
+        ParallelRestore reads = new ParallelRestore(
+                backup,
+                target,
+                plan,
+                /* progress= */ null,
+                kept,
+                settings.giveUp(),
+                file -> new RestoreOptions(age.fence(file), !isInPlace, /* isCheck= */ true));
+        if (UnverifiedLeaves.areComparable(plan, manifest.partitions(), target.partitions())
+                && manifest.files().stream().anyMatch(OwnerLeaves::isWorthwhile)) {
+            reads.skipVerified(new OwnerLeaves(target));
         }
+        String failure =
+                reads.limitTo(choice).run(settings.concurrency(), () -> line.show("reading back: " + reads.progress()));
+        line.end("reading back: " + reads.progress());
+        return failure;
+    }
+
+    /** Whether each bucket would still go where it was sent. A table gets another bucket whenever it is created. */
+    private boolean isPlanUnchanged() {
         RestorePlan planNow = scope.plan(contents, RestoreTarget.of(restClient), settings.returnDeleted());
         buckets.missingBuckets().forEach(planNow::leaveOut);
-        if (failure == null && !planNow.detours().equals(plan.detours())) {
-            failure = "a table was deleted or created during the restore";
-        }
-        return failure == null ? null : failure + "\nRun the same command again";
+        return planNow.detours().equals(plan.detours());
     }
 
     public static RestoreResult result(

@@ -16,6 +16,7 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.backup.restore.Receivers;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.tools.rest.BucketProbe;
@@ -39,8 +40,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster into which a backup is restored. It tells the {@link RestorePlan} which buckets exist, and makes the
@@ -83,18 +82,11 @@ public final class RestoreTarget implements RestorePlan.Target {
     /** The buckets with properties of their own, as they were at the start. {@link #set} does not update this. */
     private final SortedMap<String, BucketProperties> buckets;
 
-    /** Null if no member knows one. */
-    private final @Nullable String clusterId;
-
     private RestoreTarget(RestClient nodes, List<MemberAddress> up) {
         this.nodes = nodes;
         this.overview = nodes.get("/v1/backup", BackupOverview.class);
         this.buckets = properties(overview.buckets());
         this.members = new RestoreMembers(nodes, up);
-        this.clusterId = members.atStart().answers().values().stream()
-                .flatMap(each -> Stream.ofNullable(each.clusterId()))
-                .findFirst()
-                .orElse(null);
     }
 
     /** Returns the cluster that {@code asked} belongs to. Requests are spread over all members of its ring. */
@@ -123,7 +115,7 @@ public final class RestoreTarget implements RestorePlan.Target {
 
     /** Returns the cluster's name, with its id if it has one. */
     String identity() {
-        return FirstRestoreMark.nameOf(cluster(), clusterId);
+        return FirstRestoreMark.nameOf(cluster(), members.clusterId());
     }
 
     /**
@@ -131,7 +123,7 @@ public final class RestoreTarget implements RestorePlan.Target {
      */
     boolean isSourceOf(Manifest manifest) {
         return manifest.content().clusterId() instanceof String id
-                ? id.equals(clusterId)
+                ? id.equals(members.clusterId())
                 : manifest.cluster().equals(cluster()) && manifest.partitions() == overview.partitions();
     }
 
@@ -240,7 +232,7 @@ public final class RestoreTarget implements RestorePlan.Target {
 
     RestoredKeys restoreAccessKeys(String base64, Duration giveUp) throws IOException, InterruptedException {
         Answer answer = sendWithRetries(
-                receivers().all(),
+                members.newest(),
                 "PUT",
                 BackedUpSetup.KEYS_PATH,
                 "application/octet-stream",
@@ -254,7 +246,7 @@ public final class RestoreTarget implements RestorePlan.Target {
 
     private void change(String bucket, BucketChange change, Duration giveUp) throws InterruptedException {
         Answer answer = sendWithRetries(
-                receivers().all(), "PUT", RestPaths.bucketPath(bucket), "application/json", Json.write(change), giveUp);
+                members.newest(), "PUT", RestPaths.bucketPath(bucket), "application/json", Json.write(change), giveUp);
         if (!answer.error().isEmpty()) {
             String message = "can't set the properties of bucket " + bucket + ": " + answer.error();
             throw answer.isUnavailable()

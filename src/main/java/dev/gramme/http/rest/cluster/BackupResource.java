@@ -10,12 +10,12 @@ import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.backup.CopyState;
+import dev.gramme.protocol.backup.restore.MemberStatus;
 import dev.gramme.protocol.backup.sources.MergedCatalogue;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.MessageCodec;
@@ -163,12 +163,6 @@ public class BackupResource {
         Map<String, Long> hints = new TreeMap<>();
         node.hints().forEach((owner, count) -> hints.put(owner.name(), count));
         ClusterView view = ring.view();
-        List<NodeId> down = view.topology().members().stream()
-                .filter(member -> !view.mayAnswer(member))
-                .toList();
-        long withoutMajority = settled.owners().stream()
-                .filter(owners -> owners.stream().filter(view::mayAnswer).count() <= owners.size() / 2)
-                .count();
         // The flags tell gramme backup which features this version has.
         return new BackupOverview(
                 node.clusterName(),
@@ -184,8 +178,8 @@ public class BackupResource {
                 /* pages= */ true,
                 hints.values().stream().mapToLong(Long::longValue).sum(),
                 hints,
-                RingJson.names(down),
-                (int) withoutMajority,
+                MemberStatus.downIn(view),
+                MemberStatus.partitionsWithoutMajorityIn(view),
                 backups.promisedFences(),
                 backups.restoreFences(),
                 /* keptKeys= */ true,

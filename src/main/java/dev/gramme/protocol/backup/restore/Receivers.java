@@ -1,13 +1,9 @@
-package dev.gramme.tools.backup;
+package dev.gramme.protocol.backup.restore;
 
-import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.tools.rest.RestClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 /**
@@ -21,42 +17,38 @@ import java.util.stream.LongStream;
  *       the others accept.
  * </ul>
  *
- * <p>Thread-safe.
+ * <p>Immutable.
  */
-final class Receivers {
+public final class Receivers {
     /** Nodes that know this format of pages also agree on restored strong keys, and read restored states back. */
     private static final int FORMAT_WITH_READ_BACK = 4;
 
     /** Nodes that know this one also keep the writes that were made after all disks went back to snapshots. */
     private static final int FORMAT_WITH_REUSED_DOTS = 6;
 
-    private final RestClient nodes;
-    /** The members that have answered, by URL. */
-    private final Map<String, BackupOverview> members = new LinkedHashMap<>();
+    /** The members that have answered, by id. */
+    private final Map<String, MemberStatus> members;
 
-    private final Map<String, BackupOverview> newest;
-    private final Map<List<String>, RestClient> clients = new ConcurrentHashMap<>();
+    private final Map<String, MemberStatus> newest;
 
-    /** @param answers the overviews of the members that have answered, by URL */
-    Receivers(RestClient nodes, Map<String, BackupOverview> answers) {
-        this.nodes = nodes;
-        members.putAll(answers);
-        this.newest = new LinkedHashMap<>(answers);
-        if (answers.values().stream().anyMatch(member -> member.format() >= FORMAT_WITH_REUSED_DOTS)) {
+    Receivers(MemberPoll poll) {
+        this.members = new LinkedHashMap<>(poll.answers());
+        this.newest = new LinkedHashMap<>(members);
+        if (members.values().stream().anyMatch(member -> member.format() >= FORMAT_WITH_REUSED_DOTS)) {
             newest.values().removeIf(member -> member.format() < FORMAT_WITH_REUSED_DOTS);
         } else if (reportKeptKeys()) {
-            newest.values().removeIf(member -> !member.keptKeys());
+            newest.values().removeIf(member -> !member.reportsKeptKeys());
         } else if (canReadBack()) {
             newest.values().removeIf(member -> !readsBack(member));
         }
     }
 
-    private static boolean readsBack(BackupOverview member) {
+    private static boolean readsBack(MemberStatus member) {
         return member.format() >= FORMAT_WITH_READ_BACK;
     }
 
     /** Whether any member can read restored keys back, to verify them. */
-    boolean canReadBack() {
+    public boolean canReadBack() {
         return members.values().stream().anyMatch(Receivers::readsBack);
     }
 
@@ -64,21 +56,22 @@ final class Receivers {
      * Whether any member can list the keys that kept the cluster's value instead of the backup's. Such a member also
      * restores the outcomes of transactions.
      */
-    boolean reportKeptKeys() {
-        return members.values().stream().anyMatch(BackupOverview::keptKeys);
+    public boolean reportKeptKeys() {
+        return members.values().stream().anyMatch(MemberStatus::reportsKeptKeys);
     }
 
-    boolean allRestoreAccessKeys() {
-        return members.values().stream().allMatch(BackupOverview::filters);
+    public boolean allRestoreAccessKeys() {
+        return members.values().stream().allMatch(MemberStatus::restoresAccessKeys);
     }
 
     /** The number of members that know neither transactions nor the command that restores a strong key. */
-    long olderMembers() {
+    public long olderMembers() {
         return members.values().stream().filter(member -> !readsBack(member)).count();
     }
 
-    RestClient all() {
-        return client(List.copyOf(newest.keySet()));
+    /** Returns the ids of the members with the newest features. */
+    public List<String> all() {
+        return List.copyOf(newest.keySet());
     }
 
     /**
@@ -86,17 +79,16 @@ final class Receivers {
      *
      * @param partitions the number of partitions in the backup; this cluster may have another one
      */
-    Optional<RestClient> accepting(PurgeFence fence, int partition, int partitions) {
-        List<String> urls = newest.entrySet().stream()
+    public List<String> accepting(PurgeFence fence, int partition, int partitions) {
+        return newest.entrySet().stream()
                 .filter(member ->
                         fence.isAtLeast(PurgeFence.of(minimumFence(member.getValue(), partition, partitions))))
                 .map(Map.Entry::getKey)
                 .toList();
-        return urls.isEmpty() ? Optional.empty() : Optional.of(client(urls));
     }
 
     /** Returns the highest minimum among this cluster's partitions that overlap a partition of the backup. */
-    private long minimumFence(BackupOverview member, int partition, int partitions) {
+    private long minimumFence(MemberStatus member, int partition, int partitions) {
         long here = member.partitions();
         long first = partition * here / partitions;
         long last = ((partition + 1) * here - 1) / partitions;
@@ -107,22 +99,17 @@ final class Receivers {
     }
 
     /**
-     * Returns the oldest fence that the member accepts. It reports two: {@code stamps} has the fence of the latest
-     * purge that it has agreed to, and {@code restoreStamps} the same without the internal purges. The second counts
-     * only if the first is the highest of all members. Otherwise the member may be running on an older disk and not
-     * know what was purged since, so that highest fence is used.
+     * Returns the oldest fence that the member accepts. Its restore fence counts only if its promised one is the
+     * highest of all members. Otherwise the member may be running on an older disk and not know what was purged since,
+     * so that highest fence is used.
      */
-    private long minimumFence(BackupOverview member, int partition) {
+    private long minimumFence(MemberStatus member, int partition) {
         long promised = members.values().stream()
-                .mapToLong(each -> each.stamps().getOrDefault(partition, 0L))
+                .mapToLong(each -> each.promisedFences().getOrDefault(partition, 0L))
                 .max()
                 .orElse(0);
-        return member.keptKeys() && member.stamps().getOrDefault(partition, 0L) == promised
-                ? member.restoreStamps().getOrDefault(partition, 0L)
+        return member.reportsKeptKeys() && member.promisedFences().getOrDefault(partition, 0L) == promised
+                ? member.restoreFences().getOrDefault(partition, 0L)
                 : promised;
-    }
-
-    private RestClient client(List<String> urls) {
-        return clients.computeIfAbsent(urls, each -> nodes.to(each.toArray(String[]::new)));
     }
 }

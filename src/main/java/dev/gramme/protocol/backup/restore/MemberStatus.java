@@ -1,0 +1,44 @@
+package dev.gramme.protocol.backup.restore;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a member tells a restore about itself.
+ *
+ * @param format the newest format of pages that it knows
+ * @param reportsKeptKeys whether it also reports {@code restoreFences}, and restores transaction records
+ * @param promisedFences by partition, the fence of the latest purge that it has agreed to, if that is not 0
+ * @param restoreFences the same without the internal purges
+ * @param hintsByOwner empty before version 0.8
+ * @param down the members that it finds down; null before version 0.8
+ * @param partitionsWithoutMajority how many have half of their owners down, or more; null before version 0.8
+ */
+public record MemberStatus(
+        String node,
+        int format,
+        boolean reportsKeptKeys,
+        boolean restoresAccessKeys,
+        int partitions,
+        Map<Integer, Long> promisedFences,
+        Map<Integer, Long> restoreFences,
+        long hints,
+        Map<String, Long> hintsByOwner,
+        @Nullable List<String> down,
+        @Nullable Integer partitionsWithoutMajority) {
+    public static List<String> downIn(ClusterView view) {
+        return view.topology().members().stream()
+                .filter(member -> !view.mayAnswer(member))
+                .map(NodeId::name)
+                .toList();
+    }
+
+    public static int partitionsWithoutMajorityIn(ClusterView view) {
+        return (int) view.topology().settled().owners().stream()
+                .filter(owners -> owners.stream().filter(view::mayAnswer).count() <= owners.size() / 2)
+                .count();
+    }
+}
