@@ -6,6 +6,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.sim.backups.RestoresFinish;
 import dev.gramme.sim.changes.EmptiedBucket;
 import dev.gramme.sim.changes.MissedBuckets;
 import dev.gramme.sim.changes.MissedBucketsKeepPromises;
@@ -170,6 +171,7 @@ public final class Simulation {
             report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).awaitSurvivors());
         }
         faultInjector.ringChanges().awaitRemovals();
+        report(RestoresFinish.class, faultInjector.restores().await());
         traffic.awaitBackgroundWork();
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());
         streamed.forEach(bucket -> report(StreamsShowEveryChange.class, bucket.check()));

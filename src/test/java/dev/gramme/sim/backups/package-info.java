@@ -1,7 +1,7 @@
 /**
- * The simulator's {@code gramme backup} and {@code gramme restore}. {@link SimBackup} is the only driver: it asks the
- * nodes' real readers, and leaves verdicts and increments to the classes that the command uses. It replaces only the
- * command's threads, HTTP requests and files.
+ * The simulator's {@code gramme backup} and {@code gramme restore}. {@link SimBackup} and {@link SimRestoreRun} ask
+ * the real nodes, and leave the decisions to the classes that the commands use. They replace only the commands'
+ * threads, HTTP requests and files.
  */
 @NullMarked
 package dev.gramme.sim.backups;

@@ -5,7 +5,7 @@ import dev.gramme.sim.Feature;
 import dev.gramme.sim.RareCase;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
-import dev.gramme.sim.backups.SimRestore;
+import dev.gramme.sim.backups.RestoresFinish;
 import dev.gramme.sim.clients.ReadsAfterReturn;
 import dev.gramme.sim.clients.SingleNodeWriter;
 import dev.gramme.sim.engine.Randomness;
@@ -28,7 +28,6 @@ public final class FaultInjector {
     private static final long IMAGE_AGE_NANOS = 9 * Timeline.SECOND;
 
     private static final int GROWN_NODES = 5;
-    private static final int RESTORES_WHILE_PURGING = 4;
     private static final long LONG_ABSENCE_NANOS = 15 * Timeline.SECOND;
 
     private final SimCluster cluster;
@@ -38,6 +37,7 @@ public final class FaultInjector {
     private final RingChangeInjector ringChanges;
     private final SiteFaults sites;
     private final FileFaults files;
+    private final RestoresFinish restores;
     private final SortedSet<Fault> injected = new TreeSet<>();
     private boolean healed;
 
@@ -47,12 +47,17 @@ public final class FaultInjector {
         this.random = cluster.random().fork("chaos");
         this.faults = new TreeSet<>(cluster.scenario().faults());
         this.sites = new SiteFaults(cluster, () -> healed);
+        this.restores = new RestoresFinish(cluster, () -> healed);
         this.files = new FileFaults(cluster);
         this.ringChanges = new RingChangeInjector(cluster, () -> healed);
     }
 
     public RingChangeInjector ringChanges() {
         return ringChanges;
+    }
+
+    public RestoresFinish restores() {
+        return restores;
     }
 
     public SortedSet<Fault> injected() {
@@ -348,7 +353,7 @@ public final class FaultInjector {
             case BAD_SECTORS -> files.addBadSectors(node, dice);
 
             case FLIP_MEMORY_BITS -> BitFlips.flipMemoryBits(node, dice);
-            case RESTORE_BACKUP -> backUpAndRestore(dice, nanos);
+            case RESTORE_BACKUP -> restores.backUpAndRestore(dice, nanos);
             case LONG_ABSENCE -> {
                 cluster.reached(RareCase.LONG_ABSENCE);
                 applyFor(LONG_ABSENCE_NANOS, node::crash, node::start);
@@ -417,24 +422,6 @@ public final class FaultInjector {
                 nanos,
                 () -> nodes.forEach(n -> n.disk().slowdown(dice.between(5, 100))),
                 () -> nodes.forEach(n -> n.disk().slowdown(1)));
-    }
-
-    private void backUpAndRestore(Randomness dice, long nanos) {
-        SimRestore backup = new SimRestore(cluster, dice, () -> healed);
-        backup.backUp();
-        timeline.after(nanos + Timeline.SECOND, () -> restoreBackup(backup));
-        if (cluster.isPurging()) {
-            // Restores the backup several times, because the cluster purges the tombstones of that time one by one.
-            for (int i = 2; i <= RESTORES_WHILE_PURGING; i++) {
-                timeline.after(nanos + i * Timeline.SECOND, () -> restoreBackup(backup));
-            }
-        }
-    }
-
-    private void restoreBackup(SimRestore backup) {
-        if (!healed) {
-            backup.restore();
-        }
     }
 
     private void stallAndCrash(SimNode node, long stallNanos, long downNanos) {

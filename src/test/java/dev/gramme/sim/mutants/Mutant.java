@@ -7,6 +7,7 @@ import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.Scenario;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.backups.RestoresFinish;
 import dev.gramme.sim.changes.MissedBucketsKeepPromises;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
@@ -296,8 +297,14 @@ enum Mutant {
             "foreign volumes", CompleteBackupsHaveEverything.class, BackupMutants.IgnoresClusterIds::new),
     BACKS_UP_ONE_CATALOGUE(
             "a member misses new buckets", CompleteBackupsHaveEverything.class, BackupMutants.TakesOneCatalogue::new),
+    TAKES_LATER_WRITES_FOR_LOSSES(
+            "a restored backup + FEW_CLIENTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            RestoresFinish.class,
+            RestoreMutants.TakesLaterWritesForLosses::new),
     RESTORES_AS_NEW_WRITES(
-            "a restored backup", DeletedValuesStayDeleted.class, RestoreMutants.RestoresAsNewWrites::new),
+            "a restored backup + FEW_CLIENTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            DeletedValuesStayDeleted.class,
+            RestoreMutants.RestoresAsNewWrites::new),
     LISTS_ONE_REPLICA(
             "listings despite isolated nodes", StrictListingsSeeWrites.class, ListingMutants.ListsOneReplica::new),
     LISTS_TOMBSTONES(

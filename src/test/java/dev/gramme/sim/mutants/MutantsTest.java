@@ -92,8 +92,7 @@ class MutantsTest {
             Map.entry(Mutant.OVERLOOKS_LOST_PAGES, 7L),
             Map.entry(Mutant.CLOSES_SHARDS_AT_ONCE, 15L),
             Map.entry(Mutant.TRIMS_BEFORE_PUBLISHING, 2L),
-            Map.entry(Mutant.NEVER_COMPLETE_AGAIN, 2L),
-            Map.entry(Mutant.RESTORES_AS_NEW_WRITES, 6L));
+            Map.entry(Mutant.NEVER_COMPLETE_AGAIN, 2L));
 
     @TestFactory
     Stream<DynamicTest> the_checker_notices_the_broken_rule() {

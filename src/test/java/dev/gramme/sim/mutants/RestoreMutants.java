@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -8,13 +9,18 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.restore.MemberStatus;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
+import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
+import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.Tampering;
 import java.util.List;
+import java.util.Map;
 
 /** Mutants that restore backups wrongly. */
 final class RestoreMutants {
@@ -23,6 +29,22 @@ final class RestoreMutants {
     /** Nodes accept backups of any age. */
     static final class RestoresOutdatedBackups implements Tampering {
         @Override
+        public MemberStatus memberStatus(MemberStatus status) {
+            return new MemberStatus(
+                    status.node(),
+                    status.format(),
+                    status.reportsKeptKeys(),
+                    status.restoresAccessKeys(),
+                    status.partitions(),
+                    /* promisedFences= */ Map.of(),
+                    /* restoreFences= */ Map.of(),
+                    status.hints(),
+                    status.hintsByOwner(),
+                    status.down(),
+                    status.partitionsWithoutMajority());
+        }
+
+        @Override
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.Restore restore
                     ? new DataEvent.Restore(
@@ -30,6 +52,19 @@ final class RestoreMutants {
                             new RestoreOptions(PurgeFence.HIGHEST, false, false),
                             restore.keyStates())
                     : event;
+        }
+    }
+
+    /** The read-back fails for a key that a client has written since the backup. */
+    static final class TakesLaterWritesForLosses implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event event, List<Effect> effects) {
+            return effects.stream()
+                    .map(effect -> effect instanceof DataEffect.Answer(long request, RestoreOutcome outcome)
+                                    && !outcome.kept().isEmpty()
+                            ? new DataEffect.Answer(request, new RestoreOutcome(Failure.CONDITION_FAILED, "not found"))
+                            : effect)
+                    .toList();
         }
     }
 
@@ -50,8 +85,12 @@ final class RestoreMutants {
         @Override
         public Event event(NodeId self, Event event) {
             return event
-                            instanceof
-                            DataEvent.Restore(long request, RestoreOptions options, List<Message.KeyState> records)
+                                    instanceof
+                                    DataEvent.Restore(
+                                            long request,
+                                            RestoreOptions options,
+                                            List<Message.KeyState> records)
+                            && !options.isCheck()
                     ? new DataEvent.Restore(
                             request, options, records.stream().map(this::anew).toList())
                     : event;
@@ -61,8 +100,8 @@ final class RestoreMutants {
             VersionSet state = VersionSet.EMPTY;
             for (Version value : record.state().values()) {
                 Content content = value.content();
-                Bytes key = Bytes.utf8(content.idempotencyKey().text() + "#restored");
                 Dot dot = new Dot(ACTOR, ++counter);
+                Bytes key = Bytes.utf8(content.idempotencyKey().text() + "#restored" + counter);
                 state = state.put(CausalContext.EMPTY, new Version(dot, value.time(), content.withIdempotencyKey(key)));
             }
             return new Message.KeyState(record.key(), StateDigest.of(state), state);
