@@ -17,6 +17,8 @@ public enum Feature {
     FEW_CLIENTS,
     /** No backups are scheduled during the faults. This saves CPU time. */
     NO_BACKUPS,
+    /** After the run, one node's writes are applied to the real storage engine, whose power fails. */
+    REAL_STORAGE,
     /** Queues are so short that nodes refuse requests as overloaded. */
     TINY_QUEUES,
     /** Keys forget their writes within a run. */

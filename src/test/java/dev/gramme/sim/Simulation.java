@@ -21,6 +21,7 @@ import dev.gramme.sim.checks.history.DotsAreUnique;
 import dev.gramme.sim.clients.AgingClient;
 import dev.gramme.sim.clients.FinalReads;
 import dev.gramme.sim.clients.SteadyClient;
+import dev.gramme.sim.disk.RealEngineKeepsWrites;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.faults.Fault;
@@ -188,6 +189,9 @@ public final class Simulation {
             passIdleDay(traffic);
         }
         check(new FinalReads(cluster).read());
+        if (cluster.scenario().has(Feature.REAL_STORAGE)) {
+            report(RealEngineKeepsWrites.class, RealEngineKeepsWrites.check(cluster));
+        }
     }
 
     /** The upkeep of a day must leave the data as it was. */

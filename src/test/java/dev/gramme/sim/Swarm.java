@@ -25,7 +25,7 @@ public final class Swarm {
 
     /**
      * The shares of the features that are no workloads. Limits cost no CPU time, so seeds draw them often. Tiny queues
-     * are rare, since they refuse most requests.
+     * are rare, since they refuse most requests, and so is the real storage engine, which costs as much as a seed.
      */
     private static final Map<Feature, Double> OWN_SHARES = Map.ofEntries(
             Map.entry(Feature.SLOW_READS, 0.4),
@@ -37,6 +37,7 @@ public final class Swarm {
             Map.entry(Feature.FEW_PARTITIONS, 0.8),
             Map.entry(Feature.TINY_QUEUES, 0.04),
             Map.entry(Feature.IDLE_DAY, 0.15),
+            Map.entry(Feature.REAL_STORAGE, 0.05),
             Map.entry(Feature.FEW_CLIENTS, 0.0),
             Map.entry(Feature.NO_BACKUPS, 0.0));
 

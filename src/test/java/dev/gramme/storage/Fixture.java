@@ -292,7 +292,7 @@ public final class Fixture {
     }
 
     /** Runs a checkpoint of the files that changed most. */
-    static boolean partialCheckpoint(NodeStorage storage) {
+    public static boolean partialCheckpoint(NodeStorage storage) {
         return storage.engine.checkpointer.checkpoint(false, false);
     }
 
@@ -308,7 +308,7 @@ public final class Fixture {
     }
 
     /** Lets files reuse the space of pages that were replaced less than 45 seconds ago. */
-    static void reuseYoungPages(NodeStorage storage) {
+    public static void reuseYoungPages(NodeStorage storage) {
         storage.engine.stores.context().marked().reuseYoungPages();
     }
 }

@@ -209,6 +209,65 @@ public final class DiskContents {
         return states.equals(other.states) && hints.equals(other.hints);
     }
 
+    /** Returns whether both have equal states, hints, pending updates and fences. */
+    boolean hasSameContents(DiskContents other) {
+        return hasSameData(other)
+                && IntStream.range(0, Math.max(partitions.size(), other.partitions.size()))
+                        .allMatch(number -> outbox(number).equals(other.outbox(number))
+                                && purgedFence(number).equals(other.purgedFence(number))
+                                && promisedFence(number).equals(other.promisedFence(number))
+                                && restoreFence(number).equals(other.restoreFence(number)));
+    }
+
+    /** Returns the mutations that lead to {@code target}, except that none can lower a promised fence. */
+    List<Mutation> changesTo(DiskContents target) {
+        DiskContents changed = copy();
+        List<Mutation> changes = new ArrayList<>();
+        for (int number = 0; number < Math.max(partitions.size(), target.partitions.size()); number++) {
+            if (!target.partition(number).keySet().containsAll(partition(number).keySet())
+                    || purgedFence(number).isNewerThan(target.purgedFence(number))) {
+                changes.add(new Mutation.DropPartition(number));
+                changed.apply(changes.getLast());
+            }
+            addChanges(number, changed.at(number), target.at(number), changes);
+        }
+        for (SortedMap<NodeId, Hint> byOwner : hints()) {
+            byOwner.values().stream()
+                    .filter(hint -> !target.hintsOf(hint.key()).containsKey(hint.owner()))
+                    .forEach(hint -> changes.add(new Mutation.DropHint(hint.partition(), hint.key(), hint.owner())));
+        }
+        for (SortedMap<NodeId, Hint> byOwner : target.hints()) {
+            byOwner.values().stream()
+                    .filter(hint -> !hint.equals(hintsOf(hint.key()).get(hint.owner())))
+                    .forEach(hint -> changes.add(
+                            new Mutation.SetHint(hint.partition(), hint.key(), hint.owner(), hint.state())));
+        }
+        return changes;
+    }
+
+    private static void addChanges(int number, Partition from, Partition to, List<Mutation> changes) {
+        to.states.forEach((key, state) -> {
+            if (!state.equals(from.states.get(key))) {
+                changes.add(new Mutation.SetState(number, key, state));
+            }
+        });
+        to.outbox.forEach((entry, state) -> {
+            if (!state.equals(from.outbox.get(entry))) {
+                changes.add(new Mutation.SetPendingUpdate(number, entry, state));
+            }
+        });
+        from.outbox.keySet().stream()
+                .filter(entry -> !to.outbox.containsKey(entry))
+                .forEach(entry -> changes.add(new Mutation.DropPendingUpdate(number, entry)));
+        if (to.purgedFence.isNewerThan(from.purgedFence)) {
+            changes.add(new Mutation.Purge(number, to.purgedFence, List.of()));
+        }
+        if (to.promisedFence.isNewerThan(from.promisedFence) || to.restoreFence.isNewerThan(from.restoreFence)) {
+            changes.add(new Mutation.PromiseFence(number, to.restoreFence, /* isInternal= */ false));
+            changes.add(new Mutation.PromiseFence(number, to.promisedFence, /* isInternal= */ true));
+        }
+    }
+
     public boolean isEmpty() {
         return states.isEmpty() && hints.isEmpty();
     }

@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node's disk: a commit log. A record is visible as soon as it is appended. It is durable when an fsync has ended
@@ -73,6 +74,7 @@ public final class SimDisk {
     private int bootId;
     private long bytesPerSecond;
     private long writtenBytes;
+    private @Nullable StoreRecording recording;
 
     /**
      * @param intervalNanos time between fsyncs at durability {@code interval}; 0 at {@code sync}
@@ -90,6 +92,20 @@ public final class SimDisk {
         this.intervalNanos = intervalNanos;
         this.acknowledgesBeforeFsync = acknowledgesBeforeFsync;
         this.dataLossListener = dataLossListener;
+    }
+
+    public void beginRecording() {
+        recording = new StoreRecording(visible);
+    }
+
+    public Optional<StoreRecording> recording() {
+        return Optional.ofNullable(recording);
+    }
+
+    private void changedWithoutLog() {
+        if (recording != null) {
+            recording.replaced(visible);
+        }
     }
 
     public QuickEvents quickEvents() {
@@ -152,6 +168,7 @@ public final class SimDisk {
         nextGeneration(set.partition());
         durable.apply(set);
         visible.apply(set);
+        changedWithoutLog();
     }
 
     /** Returns whether there is room for a bulk copy, and no replay of the log could drop it. */
@@ -182,6 +199,7 @@ public final class SimDisk {
                 }
             }
         });
+        changedWithoutLog();
         return shown;
     }
 
@@ -197,6 +215,7 @@ public final class SimDisk {
                 .flatMap(appended -> appended.mutations().stream())
                 .filter(mutation -> mutation instanceof Mutation.SetState set && set.partition() == partition)
                 .forEach(visible::apply);
+        changedWithoutLog();
         dataLossListener.accept(before);
     }
 
@@ -321,6 +340,9 @@ public final class SimDisk {
         List<Mutation> nowVisible = full ? visibleOfRefused(mutations) : mutations;
         nowVisible.forEach(visible::apply);
         nowVisible.forEach(corruptStates::apply);
+        if (recording != null) {
+            recording.appended(nowVisible);
+        }
         for (Mutation mutation : nowVisible) {
             if (mutation instanceof Mutation.DropPartition || mutation instanceof Mutation.QuarantinePartition) {
                 nextGeneration(mutation.partition());
@@ -518,6 +540,7 @@ public final class SimDisk {
         breaksAtNextFsync = false;
         DiskContents before = visible;
         visible = durable.copy();
+        changedWithoutLog();
         dataLossListener.accept(before);
     }
 

@@ -1,4 +1,7 @@
-/** Simulated disks, which can be slow, full, corrupt, wiped or rolled back. */
+/**
+ * Simulated disks, which can be slow, full, corrupt, wiped or rolled back. {@link RealEngineKeepsWrites} checks that
+ * the real storage engine keeps what they assume.
+ */
 @NullMarked
 package dev.gramme.sim.disk;
 
