@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.pitest.classinfo.ClassName;
 import org.pitest.classpath.CodeSource;
 import org.pitest.coverage.BlockLocation;
@@ -35,7 +36,7 @@ public final class NearestTests implements TestPrioritiserFactory {
 
     /**
      * A removed condition is noticed only by a test that takes the branch, so each of the blocks that follow the mutant
-     * gets its tests first.
+     * gets its tests first, beginning with the block that the fewest tests reach.
      */
     private static Set<TestInfo> likeliestFirst(MutationDetails mutant, CoverageDatabase coverage) {
         List<TestInfo> covering = new DefaultTestPrioritiser(coverage)
@@ -44,12 +45,14 @@ public final class NearestTests implements TestPrioritiserFactory {
                                 .thenComparingInt(TestInfo::getTime))
                         .toList();
         var ordered = new LinkedHashSet<TestInfo>();
-        for (int ahead = 1; ahead <= FOLLOWING_BLOCKS; ahead++) {
-            var block = new BlockLocation(
-                    mutant.getId().getLocation(), mutant.getBlocks().getFirst() + ahead);
-            Set<TestInfo> reaching = new HashSet<>(coverage.getTestsForBlockLocation(block));
-            covering.stream().filter(reaching::contains).limit(TESTS_PER_BLOCK).forEach(ordered::add);
-        }
+        IntStream.rangeClosed(1, FOLLOWING_BLOCKS)
+                .mapToObj(ahead -> new BlockLocation(
+                        mutant.getId().getLocation(), mutant.getBlocks().getFirst() + ahead))
+                .map(block -> new HashSet<>(coverage.getTestsForBlockLocation(block)))
+                .sorted(Comparator.comparingInt(Set::size))
+                .flatMap(
+                        reaching -> covering.stream().filter(reaching::contains).limit(TESTS_PER_BLOCK))
+                .forEach(ordered::add);
         ordered.addAll(covering);
         return ordered;
     }
