@@ -295,7 +295,7 @@ final class PurgeRound {
         }
         if (step == Step.COMMITTING) {
             step = Step.COMMITTED;
-        } else if (step == Step.OWNERS_PROMISING && !finished.containsAll(members)) {
+        } else if (!finished.containsAll(members)) {
             // The owners stay in the finished set, so that only the other members are asked.
             step = Step.OTHERS_PROMISING;
         } else {
