@@ -186,6 +186,24 @@ class LoggedDeltasTest {
     }
 
     @Test
+    void a_purge_from_before_the_write_does_not_excuse_a_missing_key() {
+        PurgeFence earlier = PurgeFence.NONE.next(WRITE_MILLIS - 60_000, 0);
+        Fixture.persistNow(
+                storage, new Mutation.Purge(PARTITION, earlier, List.of(new KeyDigest(KEY, StateDigest.of(state(1))))));
+        storage.checkpoint();
+        logOnly(vote(3));
+        recovers(VersionSet.EMPTY, PARTITION);
+    }
+
+    @Test
+    void other_changes_of_the_partition_do_not_hide_a_missing_base() {
+        logOnly(vote(3));
+        logOnly(new Mutation.DropPendingUpdate(PARTITION, KEY));
+        logOnly(Fixture.set(PARTITION + Fixture.PARTITIONS, Fixture.state(2, "other")));
+        recovers(state(1), PARTITION);
+    }
+
+    @Test
     void a_delta_without_its_base_makes_the_partition_incomplete() {
         logOnly(vote(3));
         recovers(state(1), PARTITION);

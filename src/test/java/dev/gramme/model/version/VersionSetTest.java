@@ -255,6 +255,59 @@ class VersionSetTest {
         assertThat(promised.applyPolicy(policy)).isEqualTo(promised);
     }
 
+    @Test
+    void a_dropped_version_does_not_return_from_a_replica_that_has_seen_more() {
+        VersionSet both = first.put(CausalContext.EMPTY, version(B, 2));
+        VersionSet further = both.put(CausalContext.EMPTY, version(C, 3));
+
+        assertThat(dots(both.applyPolicy(ConflictPolicy.LAST_WRITE_WINS).merge(further)))
+                .containsExactly(new Dot(B, 2), new Dot(C, 3));
+    }
+
+    @Test
+    void a_merge_with_a_later_state_still_remembers_a_replaced_write_so_that_its_retry_does_not_return() {
+        VersionSet holder = first.put(first.context(), withKey(version(A, 2)));
+        VersionSet aware = holder.put(holder.context(), version(B, 3));
+        VersionSet later = VersionSet.EMPTY.put(aware.context(), version(B, 4));
+
+        VersionSet retried = aware.merge(later).put(CausalContext.EMPTY, withKey(version(C, 1)));
+
+        assertThat(dots(retried.resolve(ConflictPolicy.SIBLINGS))).containsExactly(new Dot(B, 4));
+    }
+
+    @Test
+    void a_retry_that_replaces_its_first_attempt_is_not_dropped_as_a_replaced_write() {
+        VersionSet attempted = VersionSet.EMPTY.put(CausalContext.EMPTY, withKey(version(B, 1)));
+
+        VersionSet retried = attempted.put(attempted.context(), withKey(version(B, 2)));
+
+        assertThat(dots(retried.merge(first).resolve(ConflictPolicy.SIBLINGS)))
+                .containsExactly(new Dot(A, 1), new Dot(B, 2));
+    }
+
+    @Test
+    void a_renewal_never_makes_a_value_expire_earlier() {
+        VersionSet state =
+                VersionSet.EMPTY.put(CausalContext.EMPTY, version(A, 1).withExpiry(40));
+
+        assertThat(dots(state.renewed(20, 10).unexpired(30))).containsExactly(new Dot(A, 1));
+        assertThat(dots(state.renewed(60, 10).unexpired(50))).containsExactly(new Dot(A, 1));
+    }
+
+    @Test
+    void a_write_that_was_overridden_at_once_is_not_the_first_that_a_busy_key_forgets() {
+        Version late = withKey(version(C, 1), "late");
+        VersionSet busy = VersionSet.EMPTY
+                .put(CausalContext.EMPTY, withKey(version(A, 5)))
+                .put(CausalContext.EMPTY, version(B, 9))
+                .put(CausalContext.EMPTY, late)
+                .applyPolicy(ConflictPolicy.LAST_WRITE_WINS);
+
+        ReplacedWrites remembered = busy.rememberingOverridden(late).replaced().newest(1);
+
+        assertThat(remembered.find(Bytes.utf8("late"))).isNotNull();
+    }
+
     private static Version withKey(Version version) {
         return withKey(version, "key");
     }

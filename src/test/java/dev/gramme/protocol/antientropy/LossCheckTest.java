@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -158,6 +159,38 @@ class LossCheckTest {
         checkAt(four.id(node)).answer(four.id(2), new IntactRequest(7, partition), event());
 
         assertThat(network.sent).containsExactly(Map.entry(four.id(2), new IntactReply(7, answer.reported)));
+    }
+
+    @Test
+    void an_owner_whose_disk_may_be_rolled_back_does_not_vouch_for_its_copy() {
+        view = Views.withUncheckedDisk(view);
+
+        check.answer(four.id(2), new IntactRequest(7, partition), event());
+
+        assertThat(network.sent).containsExactly(Map.entry(four.id(2), new IntactReply(7, ReplicaStatus.NOT_OWNER)));
+    }
+
+    @Test
+    void a_partition_is_lost_if_all_its_owners_are_removed_by_force() {
+        Proposal removal = new Proposal(
+                1, four.id(4), four.settled.version(), join.target(), new TreeSet<>(four.settled.owners(partition)));
+        view = Views.of(Topologies.of(1, four.settled, removal, Phase.PREPARED, true, new BitSet()), view.liveness());
+        mark(Copy.INCOMPLETE);
+
+        assertThat(checkAt(four.id(4)).decide(partition, event())).isTrue();
+        assertThat(partitions.isDamaged(partition)).isTrue();
+    }
+
+    @Test
+    void answers_from_before_a_ring_change_decide_nothing() {
+        mark(Copy.INCOMPLETE);
+        check.decide(partition, event());
+        answer(Copy.OK, Copy.OK);
+
+        long epoch = view.topology().epoch() + 1;
+        view = Views.of(Topologies.of(epoch, four.settled, join, Phase.PREPARED, true, new BitSet()), view.liveness());
+
+        assertThat(check.decide(partition, event())).isFalse();
     }
 
     private LossCheck checkAt(NodeId node) {

@@ -3,10 +3,12 @@ package dev.gramme.protocol.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.document.GrowingDocument;
+import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.Version;
@@ -51,6 +53,23 @@ class StateDeltasTest {
 
         assertThat(StateDeltas.ofDocument(remembering.withoutValueDigests(), remembering))
                 .isNull();
+    }
+
+    @Test
+    void only_a_vote_that_the_stored_state_has_passed_is_no_loss() {
+        Ballot ballot = new Ballot(5, 1, 1);
+        VersionSet earlier = voted(new Ballot(4, 1, 1));
+        StateDelta vote = StateDeltas.naming(voted(ballot));
+
+        assertThat(vote.isSupersededBy(earlier)).isFalse();
+        assertThat(vote.isSupersededBy(Register.promising(earlier, vote.promised())))
+                .isFalse();
+        assertThat(vote.isSupersededBy(voted(ballot))).isTrue();
+        assertThat(vote.isSupersededBy(voted(new Ballot(6, 1, 1)))).isTrue();
+    }
+
+    private static VersionSet voted(Ballot ballot) {
+        return Register.proposed(ballot, FIRST.siblings().getFirst(), Bytes.EMPTY, null, Bytes.EMPTY);
     }
 
     private static StateDelta deltaOf(VersionSet base, VersionSet state) {

@@ -84,6 +84,19 @@ class AutomaticEvictionTest extends EvictionFixture {
         assertThat(consentsOfThird(2)).containsExactly(Consent.OTHER_RING);
     }
 
+    @Test
+    void a_member_does_not_consent_while_it_is_rebuilding_or_the_ring_is_changing() {
+        setPeriod(1, 0);
+        storage.put(node(3), REBUILDING);
+        kill(4);
+        assertThat(consentsOfThird(1)).containsExactly(Consent.INCOMPLETE);
+
+        storage.clear();
+        stage(Kind.WEIGHT, 1);
+        commit();
+        assertThat(consentsOfThird(1)).containsExactly(Consent.OTHER_RING);
+    }
+
     private List<Consent> consentsOfThird(long ringVersion) {
         Message.EvictionQuestion question = new Message.EvictionQuestion(1, ringVersion, node(4), "");
         List<Consent> consents = new ArrayList<>();

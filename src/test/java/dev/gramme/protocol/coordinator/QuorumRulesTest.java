@@ -1,12 +1,15 @@
 package dev.gramme.protocol.coordinator;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
@@ -53,5 +56,29 @@ class QuorumRulesTest {
         assertEquals(3, QuorumRules.ofPut(STRICT, chosen, view.ring()));
         assertEquals(2, QuorumRules.ofPut(STRICT, chosen, sixMembers(2).ring()));
         assertEquals(5, QuorumRules.ofPut(RequestOptions.STRICT.withW(5).withTimeoutMillis(1), chosen, view.ring()));
+    }
+
+    /** The evicted owner may have acknowledged a write alone, and a read from all owners promises to find it. */
+    @Test
+    void only_a_strict_quorum_of_all_owners_needs_the_evicted_one() {
+        Ring ring = sixMembers(3).ring();
+        NodeId evicted = ring.owners(0).getFirst();
+        List<RingMember> others = ring.members().values().stream()
+                .filter(member -> !member.id().equals(evicted))
+                .toList();
+        ClusterView view =
+                Views.of(Claim.change(ring, others).withEviction(Eviction.of(evicted, ring)), new TreeMap<>());
+
+        assertEquals(evicted, QuorumRules.neededEvictedOwner(3, Quorum.STRICT, view, 0));
+        assertNull(QuorumRules.neededEvictedOwner(2, Quorum.STRICT, view, 0));
+        assertNull(QuorumRules.neededEvictedOwner(3, Quorum.SLOPPY, view, 0));
+    }
+
+    @Test
+    void a_local_read_needs_a_majority_whatever_the_bucket_has_chosen() {
+        BucketProperties chosen =
+                BucketProperties.builder("b").quorums(1, 1).time(1).build();
+
+        assertEquals(3, QuorumRules.ofGet(RequestOptions.DEFAULT.withQuorum(Quorum.LOCAL), chosen, sixMembers(5), 0));
     }
 }

@@ -57,6 +57,22 @@ class FenceDiscoveryTest {
         assertFalse(joiningNode.purge.knowsFences());
     }
 
+    @Test
+    void a_joining_node_drops_hints_from_before_a_purge_whatever_the_owners_know() {
+        store.promised = PurgeFence.of(5);
+        store.keepsHints = true;
+        PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
+        joiningNode.purge.tick(joiningNode.event());
+        for (NodeId owner : List.of(A, B, C)) {
+            joiningNode.ownerAnswers(owner, PurgeFence.of(5), PurgeFence.of(5));
+            joiningNode.knowledge.put(owner, PurgeReply.Knowledge.MISSED);
+        }
+
+        joiningNode.hearsOfPurge(PurgeFence.of(9));
+
+        assertEquals(new Mutation.DropHint(P, KEY, B), store.records.getLast().getFirst());
+    }
+
     /** An owner may use a higher fence than this node has promised, after a round that was given up. */
     @Test
     void a_joining_node_keeps_its_hints_if_no_owner_has_purged_anything_since_its_last_promise() {

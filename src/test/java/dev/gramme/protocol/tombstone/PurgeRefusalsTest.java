@@ -10,7 +10,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
@@ -326,6 +328,56 @@ class PurgeRefusalsTest {
         member.fences.observe(P, PurgeFence.of(5), PurgeFence.NONE);
 
         assertThat(member.fences.fence(P)).isEqualTo(FENCE);
+    }
+
+    @Test
+    void a_node_that_has_missed_the_change_that_made_it_an_owner_forgets_a_fence_that_it_has_not_promised() {
+        member = start(nonOwner());
+        member.fences.observe(P, FENCE, PurgeFence.NONE);
+
+        member.adopts(Topologies.settled(
+                Claim.change(FOUR_MEMBERS, 4, FOUR_MEMBERS.members().values())));
+
+        assertThat(member.fences.fence(P)).isEqualTo(PurgeFence.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void only_hints_of_an_earlier_run_may_hold_purged_values_and_wait_for_owners_that_are_down(
+            boolean isFromEarlierRun) {
+        store.keepsHints = isFromEarlierRun;
+        member = start(nonOwner());
+        store.keepsHints = true;
+        member.down.addAll(FOUR_MEMBERS.owners(P));
+
+        member.hearsOfPurge(FENCE);
+
+        assertThat(member.fences.promisedFence(P)).isEqualTo(isFromEarlierRun ? PurgeFence.NONE : FENCE);
+    }
+
+    @Test
+    void a_member_that_is_being_removed_by_force_quarantines_its_data_whatever_the_owners_know() {
+        store.holds = true;
+        member = fixture.node(OWNER, removalByForce());
+        member.knowledge.put(LEADER, PurgeReply.Knowledge.MISSED);
+
+        member.hearsOfPurge(FENCE);
+
+        assertThat(store.records.getLast()).contains(new Mutation.QuarantinePartition(P, FENCE));
+    }
+
+    private static Topology removalByForce() {
+        List<RingMember> others = FOUR_MEMBERS.members().values().stream()
+                .filter(other -> !other.id().equals(OWNER))
+                .toList();
+        return PurgeFixture.changing(
+                FOUR_MEMBERS,
+                new Proposal(
+                        1,
+                        LEADER,
+                        FOUR_MEMBERS.version(),
+                        Claim.change(FOUR_MEMBERS, others),
+                        new TreeSet<>(List.of(OWNER))));
     }
 
     private PurgeReply.Knowledge testimony() {

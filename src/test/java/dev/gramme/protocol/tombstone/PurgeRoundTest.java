@@ -196,6 +196,18 @@ class PurgeRoundTest {
         assertThat(rounds).map(PurgeRound::fence).doesNotHaveDuplicates();
     }
 
+    @Test
+    void a_repeated_promise_of_an_owner_does_not_stand_for_a_member_that_may_keep_hints() {
+        PurgeRound round = round(FOUR_MEMBERS);
+        FOUR_MEMBERS.memberIds().forEach(member -> round.replied(member, confirming(List.of(0))));
+        FOUR_MEMBERS.owners(P).forEach(owner -> round.replied(owner, promise(round)));
+
+        round.replied(FOUR_MEMBERS.owners(P).getFirst(), promise(round));
+
+        assertThat(requestsOf(round)).hasExactlyElementsOfTypes(PurgeRequest.Raise.class);
+        assertThat(round.waitsFor()).containsExactly(nonOwner());
+    }
+
     private static PurgeReply confirming(List<Integer> keys) {
         return new PurgeReply.Keys(1, ReplicaStatus.OK, PurgeFence.NONE, PurgeFence.NONE, 1, keys);
     }

@@ -105,4 +105,15 @@ class BackedUpTransactionsTest {
         assertThat(plan.route(List.of(DECIDED), 1)).isEmpty();
         assertThat(plan.hasTransactions()).isFalse();
     }
+
+    @Test
+    void the_restore_of_one_bucket_tells_no_retry_that_its_writes_to_other_buckets_are_done() {
+        BackupContents contents = new BackupContents(List.of(BANK));
+        contents.add(DECIDED);
+        KnownBuckets target = new KnownBuckets(List.of(), bucket -> false);
+
+        RestorePlan plan = new RestorePlan(contents, target, new Selection("bank", false, null, 1_000), false);
+
+        assertThat(plan.route(List.of(DECIDED), 1)).isEmpty();
+    }
 }

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  *
  * @param all also the buckets of deleted tables
  * @param withValues tells the buckets that have values
- * @param unlistable the buckets whose listing fails
+ * @param unlistable the buckets whose listing fails, and of which the cluster does not tell whether they were deleted
  */
 public record KnownBuckets(
         Collection<BucketProperties> all, Predicate<String> withValues, Collection<String> unlistable)
@@ -52,7 +52,9 @@ public record KnownBuckets(
 
     @Override
     public Optional<Boolean> isDeletedTable(String name) {
-        return Optional.of(all.stream().anyMatch(bucket -> bucket.bucket().equals(name) && bucket.isRetired()));
+        return unlistable.contains(name)
+                ? Optional.empty()
+                : Optional.of(all.stream().anyMatch(bucket -> bucket.bucket().equals(name) && bucket.isRetired()));
     }
 
     @Override

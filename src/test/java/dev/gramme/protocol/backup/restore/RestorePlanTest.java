@@ -27,6 +27,7 @@ import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -345,5 +346,74 @@ class RestorePlanTest {
         plan.leaveOut("accounts");
 
         assertThat(destinations(plan)).isEmpty();
+    }
+
+    @Test
+    void items_do_not_go_into_a_later_table_if_the_cluster_does_not_tell_whether_they_were_deleted() {
+        backUp(ORDERS);
+        unlistable.add(ORDERS.bucket());
+        cluster.add(ORDERS);
+        assertThat(plan().differences()).isEmpty();
+
+        cluster.set(0, table("orders", 2, "id"));
+        assertThat(plan().differences()).singleElement().asString().contains("does not tell");
+    }
+
+    @Test
+    void items_do_not_go_into_the_bucket_of_a_deleted_table_where_nobody_could_read_them() {
+        backUp(ORDERS);
+        cluster.add(ORDERS.with(TableDefinition.DELETED));
+        returnsDeleted = true;
+
+        assertThat(destinations()).isEmpty();
+        assertThat(plan().notes()).singleElement().asString().contains("create the table");
+    }
+
+    @Test
+    void the_items_of_a_strong_table_keep_their_ballots() {
+        backUp(ORDERS);
+
+        assertThat(plan().route(records, 8)).isEqualTo(records);
+    }
+
+    @Test
+    void the_items_of_a_strong_table_do_not_go_into_an_always_writable_one() {
+        backUp(ORDERS);
+        cluster.add(table("orders", 2, "id")
+                .restoredAs(table("orders", 2, "id").bucket())
+                .policy(MERGE)
+                .table(Objects.requireNonNull(ORDERS.table()))
+                .build());
+
+        assertThat(plan().differences()).singleElement().asString().contains("strong with", "always writable with");
+    }
+
+    @Test
+    void a_copy_of_a_table_leaves_the_original_alone() {
+        backUp(ORDERS);
+        cluster.add(ORDERS);
+
+        RestorePlan plan = planOf("orders", true, "copy");
+
+        assertThat(destinations(plan))
+                .containsExactly(plan.changes().getFirst().bucket())
+                .doesNotContain(ORDERS.bucket());
+    }
+
+    @Test
+    void a_bucket_gets_sort_keys_before_it_gets_records_that_need_them() {
+        backUp(bucket("b", SIBLINGS).withRecords());
+        cluster.add(bucket("b", SIBLINGS));
+
+        assertThat(plan().changes()).singleElement().matches(BucketProperties::hasRecords);
+    }
+
+    @Test
+    void plain_tombstones_do_not_go_into_a_bucket_that_has_become_strong() {
+        backUp(Key.of("b", "k"), Register.alone(new Version(new Dot(1, 2), 2, Content.delete())));
+        cluster.add(bucket("b", STRONG));
+
+        assertThat(plan().differences()).isEmpty();
+        assertThat(destinations()).isEmpty();
     }
 }

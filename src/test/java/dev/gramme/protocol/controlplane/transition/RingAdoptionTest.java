@@ -2,6 +2,7 @@ package dev.gramme.protocol.controlplane.transition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
@@ -84,6 +85,25 @@ class RingAdoptionTest {
 
         changesTo(FIVE, Phase.PREPARED);
         assertThat(judge(inProgress)).isEqualTo(new Verdict.KeepOwn());
+    }
+
+    @Test
+    void a_wiped_founder_has_forgotten_the_ring_even_if_it_was_evicted() {
+        transition = new RingTransition(node(4), 1, Claim.first(8, 3, members(4)), TransitionRules.UNANIMITY);
+
+        assertThat(judge(WITHOUT_IT.withEviction(Eviction.of(node(4), FOUR)))).isEqualTo(FORGOTTEN);
+    }
+
+    @Test
+    void an_evicted_member_was_left_out_and_has_forgotten_nothing() {
+        assertThat(judge(WITHOUT_IT.withEviction(Eviction.of(node(4), FOUR)))).isEqualTo(LEFT_OUT);
+    }
+
+    @Test
+    void a_member_that_lags_behind_is_not_refused() {
+        transition = new RingTransition(node(4), 1, FIVE, TransitionRules.UNANIMITY);
+
+        assertThat(judge(FOUR)).isEqualTo(new Verdict.KeepOwn());
     }
 
     private void changesTo(Ring target, Phase phase) {

@@ -68,4 +68,17 @@ class DoubtfulReadsTest {
                         GetOutcome.Failed.class,
                         failed -> assertThat(failed.failure()).isEqualTo(Failure.DATA_LOST));
     }
+
+    @Test
+    void a_strict_read_does_not_settle_for_owners_that_are_being_rebuilt() {
+        for (NodeId owner : empty) {
+            five.disks.get(owner).losses.acceptLoss(partition);
+            five.disks.get(owner).losses.markIncomplete(partition);
+        }
+        five.down(holder);
+
+        GetOutcome outcome = five.get(empty.getFirst(), KEY, MiniCluster.options(2, 0, true, 100));
+
+        assertThat(outcome).isInstanceOf(GetOutcome.Failed.class);
+    }
 }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
 import java.util.ArrayList;
@@ -16,6 +18,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Of a key's three owners, one is stale, one has the value, and one is down. Its fallback is asked. */
 class OwnersFirstTest {
@@ -132,5 +136,34 @@ class OwnersFirstTest {
             five.disks.get(stale).owned.remove(KEY);
             five.disks.get(five.owners(KEY).get(2)).owned.remove(KEY);
         }
+    }
+
+    @Test
+    void a_tombstone_that_only_fallbacks_have_does_not_show_that_the_owners_have_no_value() {
+        five.owners(KEY).forEach(five::down);
+        five.send(fallback, new PutCommand(KEY, CausalContext.EMPTY, 0, Content.delete(), RequestOptions.DEFAULT));
+
+        GetOutcome.Read read = five.get(fallback, KEY);
+
+        assertThat(read.versions().siblings()).hasSize(1);
+        assertThat(read.isUnconfirmedMiss()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void incomplete_owners_confirm_a_miss_only_as_a_majority(boolean isMajority) {
+        five.heal();
+        five.down(holder);
+        NodeId third = five.owners(KEY).get(2);
+        five.disks.get(third).owned.remove(KEY);
+        five.start(third);
+        for (NodeId owner : List.of(stale, third)) {
+            five.disks.get(owner).losses.markIncomplete(five.ring.partitionOf(KEY));
+        }
+        if (!isMajority) {
+            five.down(third);
+        }
+
+        assertThat(five.get(fallback, KEY).isUnconfirmedMiss()).isEqualTo(!isMajority);
     }
 }
