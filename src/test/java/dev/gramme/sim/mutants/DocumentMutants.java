@@ -16,6 +16,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effect;
@@ -82,6 +83,18 @@ final class DocumentMutants {
             return put.mode() instanceof WriteMode.AfterRead read
                     && !put.seen().isEmpty()
                     && !put.seen().covers(read.state().context());
+        }
+    }
+
+    /** A node without a confirmed time refuses to change any document with a time to live. */
+    static final class RefusesUnexpiredDocuments extends RefusesPuts {
+        RefusesUnexpiredDocuments() {
+            super(new PutOutcome.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED));
+        }
+
+        @Override
+        boolean refuses(SimNode node, PutCommand put) {
+            return hasTtl(put) && !node.now().isConfirmed();
         }
     }
 

@@ -363,6 +363,10 @@ enum Mutant {
     DROPS_UNKNOWN_CONTEXTS(
             "documents despite isolated nodes", CountersAreExact.class, DocumentMutants.DropsUnknownContexts::new),
     REFUSES_STALE_CONTEXTS("documents", ValidWritesAreAccepted.class, DocumentMutants.RefusesStaleContexts::new),
+    REFUSES_UNEXPIRED_DOCUMENTS(
+            "the link between two sites is cut + CRASH_ALL + DOCUMENTS",
+            SitesWaitForNoOther.class,
+            DocumentMutants.RefusesUnexpiredDocuments::new),
     ONLY_RENEWS_DOCUMENTS("documents", ChangesStay.class, DocumentMutants.OnlyRenews::new),
     ACKNOWLEDGES_DELTAS_WITHOUT_BASE(
             "documents despite isolated nodes",
