@@ -5,6 +5,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.RetryWindow;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -95,7 +96,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         RepeatedParts copies = new RepeatedParts(repeated, all.uninformed());
         merged = merged.withoutCopies(late.others(repeated));
         for (RecentChanges.Group write : unsettled) {
-            merged = new UninformedWrite(merged, write, copies).settled();
+            // The write may have removed a forgotten copy that its client had not read. That must be undone too.
+            merged = new UninformedWrite(merged, write.uninformedOf(late.completing(write.read())), copies).settled();
         }
         // Settling writes parts again and can bring back duplicates, so join the copies once more.
         return late.joined(merged.withoutCopies(late.others(repeated)));
@@ -133,19 +135,23 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     /**
      * Returns the uninformed writes that one of the documents has yet to settle. The client of a later uninformed write
-     * may have read the result of such a write, which is about to change, so that later write is returned too.
+     * may have read the result of such a write or of its retry, which is about to change, so that later write is
+     * returned too.
      */
     private List<RecentChanges.Group> unsettledIn(RecentChanges log, Document other) {
         List<RecentChanges.Group> unsettled = new ArrayList<>(0);
-        Map<Long, Dot> firstByActor = new HashMap<>();
+        List<Dot> changing = new ArrayList<>(0);
         for (RecentChanges.Group write : log.groups()) {
             if (write.isUninformed()
                     && !log.isForgotten(write)
                     && (!hasSettled(write)
                             || !other.hasSettled(write)
-                            || firstByActor.values().stream().anyMatch(write.read()::covers))) {
+                            || changing.stream().anyMatch(write.read()::covers))) {
                 unsettled.add(write);
-                firstByActor.putIfAbsent(write.actor(), write.dot(0));
+                changing.add(write.dot(0));
+                log.repeated().stream()
+                        .filter(dots -> dots.contains(write.dot(0)))
+                        .forEach(changing::addAll);
             }
         }
         return unsettled;
@@ -163,9 +169,12 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
                         part.isLive() && write.read().covers(part.written().dot()));
     }
 
-    /** Whether the document knows all that a client has read. */
+    /**
+     * Whether the document has all that a client has read. An uninformed write whose client had read the rest is no
+     * substitute, because its result changes when the rest arrives.
+     */
     boolean knows(CausalContext read) {
-        return context.covers(read) || context.join(changes.readBefore(read)).covers(read);
+        return context.covers(read);
     }
 
     private List<Part> mergedParts(Document other) {
@@ -245,7 +254,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
                 : new Document(
                         context,
                         new RepeatedParts(repeated, changes.uninformed()).joined(parts),
-                        countedOnce(repeated, context),
+                        countedOnce(repeated, context, List.of()),
                         changes);
     }
 
@@ -253,13 +262,16 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      * Returns the tallies with each retried increment counted once, as a client with this context reads them. Normally
      * the first attempt counts. But a change may have replaced or removed the number after seeing only another attempt.
      * Counting the first would bring the amount back, so the attempt that was reset is the one that counts.
+     *
+     * @param replaced what uninformed writes had reset when the client read them; settling may have undone that since
      */
-    private List<Tally> countedOnce(List<List<Dot>> repeated, CausalContext seen) {
+    private List<Tally> countedOnce(List<List<Dot>> repeated, CausalContext seen, Collection<CausalContext> replaced) {
         List<Tally> corrected = new ArrayList<>(tallies);
         for (List<Dot> dots : repeated) {
             List<Dot> known = dots.stream().filter(seen::covers).toList();
             Dot counted = known.stream()
-                    .filter(dot -> tallies.stream().anyMatch(tally -> tally.isResetIn(seen, dot)))
+                    .filter(dot -> tallies.stream().anyMatch(tally -> tally.isResetIn(seen, dot))
+                            || replaced.stream().anyMatch(read -> read.covers(dot)))
                     .min(Tally.countedFirst(tallies))
                     .orElse(known.isEmpty() ? dots.getFirst() : known.getFirst());
             corrected.replaceAll(tally -> countedOnce(tally, dots, counted));
@@ -348,7 +360,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     private ReadDocument readBy(CausalContext seen, List<List<Dot>> repeated) {
         CausalContext all = seen.join(changes.readBefore(seen));
-        return new ReadDocument(parts, seen, all, changes.unsettledIn(seen), countedOnce(repeated, seen), Set.of());
+        Map<Dot, CausalContext> unsettled = changes.unsettledIn(seen);
+        return new ReadDocument(parts, seen, all, unsettled, countedOnce(repeated, seen, unsettled.values()), Set.of());
     }
 
     /**

@@ -188,7 +188,7 @@ final class LateSettlement {
     private static List<Part> lost(Document source, Map<Part.Id, Part> merged, Places shown, RecentChanges log) {
         Set<Dot> uninformed = log.uninformed();
         return shown(source)
-                .filter(part -> shown.rivalsOf(part.leaf()).findAny().isEmpty())
+                .filter(part -> shown.rivalsOf(part.leaf()).allMatch(rival -> isEmptiedSetOf(part, rival.leaf())))
                 .filter(part -> merged.getOrDefault(part.id(), part).removals().stream()
                         .map(removal -> removal.by().dot())
                         .allMatch(by -> uninformed.contains(by)
@@ -196,6 +196,11 @@ final class LateSettlement {
                                         || merged.containsKey(
                                                 new Part.Id(part.leaf().trace(), by)))))
                 .toList();
+    }
+
+    /** A discard that empties a set leaves an empty array, which does not take the place of other elements. */
+    private static boolean isEmptiedSetOf(Part element, Leaf rival) {
+        return element.leaf().isElement() && rival.isValue() && rival.text().equals(Leaf.EMPTY_ARRAY);
     }
 
     /**

@@ -301,13 +301,10 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
         Map<Dot, CausalContext> unsettled = new HashMap<>();
         for (Group group : groups) {
             if (group.isUninformed() && !isForgotten(group) && seen.covers(group.dot(0)) && !seen.covers(group.read)) {
-                // As in Document.knows: the client's node may have known the rest through other uninformed writes.
-                if (!seen.join(readBefore(group.read)).covers(group.read)) {
-                    List<Group> known = groups.stream()
-                            .filter(other -> seen.covers(other.dot(0)))
-                            .toList();
-                    unsettled.put(group.dot(0), group.read.join(readBefore(group.read, known)));
-                }
+                List<Group> known = groups.stream()
+                        .filter(other -> seen.covers(other.dot(0)))
+                        .toList();
+                unsettled.put(group.dot(0), group.read.join(readBefore(group.read, known)));
             }
         }
         return unsettled;

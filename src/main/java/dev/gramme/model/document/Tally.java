@@ -4,6 +4,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -332,7 +333,10 @@ record Tally(
             return one;
         }
         List<Reset> all = new ArrayList<>(one);
-        other.stream().filter(reset -> !one.contains(reset)).forEach(all::add);
+        // Equal sums may differ in their scale, as 10 and 1E+1 do, so equals() would let a reset in twice.
+        other.stream()
+                .filter(reset -> Collections.binarySearch(one, reset, Reset.ORDER) < 0)
+                .forEach(all::add);
         all.sort(Reset.ORDER);
         return all;
     }

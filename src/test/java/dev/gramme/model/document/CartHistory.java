@@ -198,7 +198,10 @@ final class CartHistory {
         int number = steps.size();
         JsonObject cart = before.cart.copy().put("name", number);
         if (step.kind == Kind.SAVE_AGAIN) {
-            cart.getJsonArray("items").getList().retainAll(List.of("pen", "item" + before.lastSave));
+            Set<String> kept = Set.of("pen", "item" + before.lastSave);
+            JsonArray items = new JsonArray();
+            before.cart.getJsonArray("items").stream().filter(kept::contains).forEach(items::add);
+            cart.put("items", items);
             cart.remove("credit");
         }
         cart.getJsonArray("items").add("item" + number);

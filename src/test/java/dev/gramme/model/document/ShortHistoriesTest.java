@@ -60,10 +60,27 @@ class ShortHistoriesTest {
             strings = {
                 "ADD@0 EDIT_ACROSS@1<0 EDIT_ACROSS@0<1 SAVE_AGAIN@0 EDIT_ACROSS@1<0",
                 "ADD@0 RETRY@1 RECEIVE@0<1 EDIT_ACROSS@1<0 FORGET@0",
-                "ADD@0 RETRY@1 RECEIVE@0<1 FORGET@0 EDIT_ACROSS@1<0"
+                "ADD@0 RETRY@1 RECEIVE@0<1 FORGET@0 EDIT_ACROSS@1<0",
+                // A node knows part of a client's read only through another uninformed write.
+                "ADD@0 EDIT_ACROSS@2<0 EDIT_ACROSS@1<2 SAVE_AGAIN@0 RECEIVE@0<1 EDIT_ACROSS@2<0",
+                // A client has read only the later of one node's two uninformed writes.
+                "EDIT@1 EDIT_ACROSS@2<1 READ@1 EDIT_LATE@2 SAVE_AGAIN@0 RECEIVE@0<2 RECEIVE@2<0 SAVE_AGAIN@2 EDIT@0",
+                // A client has read only the retry of an uninformed write.
+                "EDIT@3 ADD@2 SAVE_AGAIN@2 READ@0 RETRY@1 SAVE_AGAIN@1 RECEIVE@3<1 DELETE_LATE@1 RECEIVE@2<3 REMOVE@2"
+                        + " EDIT_ACROSS@3<2",
+                // An uninformed write has reset one copy of a retried increment.
+                "ADD@2 RETRY@0 RECEIVE@3<2 ADD@3 RETRY@2 RECEIVE@0<3 EDIT_ACROSS@0<2 EDIT_ACROSS@2<0",
+                // An uninformed write has removed the surviving copy of a forgotten retry.
+                "EDIT_ACROSS@1<0 SAVE_AGAIN@0 RETRY@1 FORGET@1 RECEIVE@0<1 FORGET@1 EDIT_ACROSS@0<1",
+                // Each side has removed the other's copy of an item, in a set that was once empty.
+                "READ@2 DELETE_LATE@1 ADD@1 REMOVE@1 EDIT_LATE@2 SAVE_AGAIN@1 RECEIVE@2<1 EDIT_ACROSS@1<0"
+                        + " RECEIVE@0<2 SAVE_AGAIN@0 FORGET@1",
+                // Settling repeats a reset at the sum of 10.
+                "EDIT_ACROSS@0<1 ADD@0 SAVE_AGAIN@1 ADD@0 EDIT_ACROSS@1<0 EDIT_ACROSS@0<1 REMOVE@0 ADD@0"
+                        + " EDIT_ACROSS@0<1 EDIT_ACROSS@1<0"
             })
     void so_do_the_longer_ones_that_need_a_rule_of_their_own(String steps) {
-        CartHistory history = CartHistory.start(3, REMEMBERED, false);
+        CartHistory history = CartHistory.start(4, 2 * REMEMBERED, false);
 
         assertThat(Step.parse(steps)).allMatch(history::take);
 
