@@ -68,7 +68,7 @@ final class BridgeFrames {
         int bytes = sendBytes(batch);
         ByteBuf frame =
                 buffers.directBuffer(bytes).writeInt(bytes - HEADER_BYTES).writeBytes(SEND_START);
-        FrameText.fastest().encode(batch.array(), batch.limit(), frame);
+        FrameText.fastest().encode(batch.array(), 0, batch.limit(), frame);
         return frame.writeBytes(SEND_END);
     }
 

@@ -18,6 +18,15 @@ public final class Allocations {
         return THREADS.getCurrentThreadAllocatedBytes() - before;
     }
 
+    /** Runs the work several times and takes the cheapest round, because some load classes and create buffers. */
+    public static long leastBytesOf(Runnable work) {
+        long least = Long.MAX_VALUE;
+        for (int round = 0; round < 10; round++) {
+            least = Math.min(least, bytesOf(work));
+        }
+        return least;
+    }
+
     /** Runs the work on this thread, and counts what these threads allocate meanwhile. */
     public static long bytesOf(List<Thread> threads, Runnable work) {
         long[] ids = threads.stream().mapToLong(Thread::threadId).toArray();

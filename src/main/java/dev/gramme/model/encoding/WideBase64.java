@@ -67,13 +67,15 @@ public final class WideBase64 {
     }
 
     /**
-     * Decodes a range of the array into its beginning, which overwrites the text.
+     * Decodes a range of the array into the same array, which overwrites the text.
      *
+     * @param target where the bytes go; not after {@code start}
+     * @return the array up to the end of these bytes
      * @throws IllegalArgumentException if the range is not base64
      */
-    public static ByteBuffer decodeInPlace(byte[] text, int start, int end) {
+    public static ByteBuffer decodeInPlace(byte[] text, int start, int end, int target) {
         int from = start;
-        int to = 0;
+        int to = target;
         // Each step writes eight bytes, of which six count, and none beyond the characters that it has read.
         for (; from + Long.BYTES <= end; from += 8, to += 6) {
             long eight = (long) ByteWriter.LONGS.get(text, from);

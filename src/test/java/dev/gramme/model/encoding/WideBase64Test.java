@@ -33,7 +33,7 @@ class WideBase64Test {
         System.arraycopy(text, 0, frame, start, text.length);
         assertEquals(
                 unlessRefused(() -> ByteBuffer.wrap(Base64.getDecoder().decode(text))),
-                unlessRefused(() -> WideBase64.decodeInPlace(frame, start, start + text.length)));
+                unlessRefused(() -> WideBase64.decodeInPlace(frame, start, start + text.length, 0)));
     }
 
     @Test

@@ -256,7 +256,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
         try {
             byte[] text = base64.getBytes(StandardCharsets.ISO_8859_1);
             return Bytes.of(Arrays.copyOf(
-                    text, WideBase64.decodeInPlace(text, 0, text.length).remaining()));
+                    text, WideBase64.decodeInPlace(text, 0, text.length, 0).remaining()));
         } catch (IllegalArgumentException e) {
             throw JsonBody.invalid(field + " is not Base64: " + e.getMessage());
         }
