@@ -1,14 +1,10 @@
 package dev.gramme.model.ring;
 
-import java.util.regex.Pattern;
-
 /**
  * The id of a node, unique in its cluster and the same for the node's whole life: 1 to 64 letters, digits, dots, dashes
  * or underscores.
  */
 public record NodeId(String name) implements Comparable<NodeId> {
-    private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
-
     private static final String NO_NAME = "\1";
 
     /**
@@ -18,10 +14,22 @@ public record NodeId(String name) implements Comparable<NodeId> {
     public static final NodeId NOBODY = new NodeId(NO_NAME);
 
     public NodeId {
-        if (!ALLOWED.matcher(name).matches() && !name.equals(NO_NAME)) {
+        if (!isAllowed(name) && !name.equals(NO_NAME)) {
             throw new IllegalArgumentException("not a node id: '" + name
                     + "'. Use 1 to 64 letters, digits, dots, dashes or underscores, a letter or digit first");
         }
+    }
+
+    /** Each frame from a peer names a node, and a regular expression would take a new matcher for it. */
+    private static boolean isAllowed(String name) {
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            boolean isLetterOrDigit = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+            if (!isLetterOrDigit && (i == 0 || (c != '.' && c != '_' && c != '-'))) {
+                return false;
+            }
+        }
+        return !name.isEmpty() && name.length() <= 64;
     }
 
     @Override
