@@ -35,7 +35,8 @@ public final class CausalContext {
     private CausalContext(long[] actors, long[] counters, List<DotRange> ranges) {
         this.actors = actors;
         this.counters = counters;
-        this.ranges = ranges;
+        // Nearly all contexts have none, and this empty list, unlike List.of(), is iterated without an allocation.
+        this.ranges = ranges.isEmpty() ? Collections.emptyList() : ranges;
     }
 
     public static CausalContext of(Dot dot) {

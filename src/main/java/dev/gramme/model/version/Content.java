@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -75,6 +77,11 @@ public record Content(
 
     public static Content delete() {
         return new Content(true, Bytes.EMPTY, "", new TreeMap<>(), Bytes.EMPTY);
+    }
+
+    /** Most values have no metadata, and even an empty sorted map allocates several objects to be iterated. */
+    public Set<Map.Entry<String, String>> metadataEntries() {
+        return metadata.isEmpty() ? Collections.emptySet() : metadata.entrySet();
     }
 
     /** Whether this is a {@link #DOCUMENT}, and not a client's value. */

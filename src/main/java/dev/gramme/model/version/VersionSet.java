@@ -1,7 +1,6 @@
 package dev.gramme.model.version;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -66,13 +65,14 @@ public record VersionSet(
 
     /** Returns the siblings that are values, not tombstones. */
     public List<Version> values() {
-        List<Version> values = new ArrayList<>(siblings.size());
         for (Version sibling : siblings) {
-            if (!sibling.content().tombstone()) {
-                values.add(sibling);
+            if (sibling.content().tombstone()) {
+                return siblings.stream()
+                        .filter(each -> !each.content().tombstone())
+                        .toList();
             }
         }
-        return values.size() == siblings.size() ? siblings : Collections.unmodifiableList(values);
+        return siblings;
     }
 
     public boolean hasStubs() {

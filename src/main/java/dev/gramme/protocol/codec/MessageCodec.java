@@ -124,7 +124,9 @@ public final class MessageCodec {
             return LinkCodec.joinFragment(in, fragments);
         }
         Message message = type.reader().read(in, format);
-        in.end("a message of type " + number);
+        if (in.remaining() > 0) {
+            in.end("a message of type " + number);
+        }
         int needed = type.formatOf(message);
         // A message must come in the oldest format that can express it, or equal messages could have different bytes.
         if (needed != format) {

@@ -15,6 +15,7 @@ import dev.gramme.model.version.ResentWrites;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -148,7 +149,7 @@ public final class StateCodec {
     /** Estimates how many bytes a sibling with this content takes. */
     public static int sizeHint(Content content) {
         int size = 64 + content.value().size() + content.idempotencyKey().size();
-        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+        for (Map.Entry<String, String> entry : content.metadataEntries()) {
             size += 64 + entry.getKey().length() + entry.getValue().length();
         }
         return size;
@@ -202,17 +203,17 @@ public final class StateCodec {
     public static VersionSet read(ByteReader in) {
         CausalContext context = ContextCodec.readContext(in);
         int size = in.items("siblings", MIN_SIBLING_BYTES);
-        List<Version> siblings = new ArrayList<>(size);
+        Version[] siblings = new Version[size];
         for (int i = 0; i < size; i++) {
             Dot dot = readDot(in, context, "a sibling");
-            if (i > 0 && siblings.get(i - 1).dot().compareTo(dot) >= 0) {
+            if (i > 0 && siblings[i - 1].dot().compareTo(dot) >= 0) {
                 throw in.malformed("siblings out of order");
             }
             long time = in.int64("the time of a sibling");
             int flags = readFlags(in, TOMBSTONE | CONTIGUOUS | EXPIRES);
-            siblings.add(new Version(dot, time, readContent(in, flags), (flags & CONTIGUOUS) != 0));
+            siblings[i] = new Version(dot, time, readContent(in, flags), (flags & CONTIGUOUS) != 0);
         }
-        Register register = readRegister(in, siblings);
+        Register register = readRegister(in, size);
         ResentWrites resent = readResent(in, context);
         // The next byte is the number of replaced writes, or else a marker, higher than that number can be, which
         // announces an optional part before them.
@@ -226,7 +227,7 @@ public final class StateCodec {
                 ? ContextCodec.readRanges(in, context)
                 : formatSeven ? ContextCodec.readDots(in, context) : context;
         ReplacedWrites replaced = readReplaced(in, context, formatSeven).withResent(resent);
-        VersionSet state = new VersionSet(seen, siblings, replaced, register);
+        VersionSet state = new VersionSet(seen, List.of(siblings), replaced, register);
         // Each state has only one valid encoding.
         if (formatSeven && !needsFormatSeven(state) || hasRanges && !seen.hasLongRanges()) {
             throw in.malformed("a state marked as a later format than it needs");
@@ -234,11 +235,11 @@ public final class StateCodec {
         return seen.isEmpty() ? VersionSet.EMPTY : state;
     }
 
-    private static @Nullable Register readRegister(ByteReader in, List<Version> siblings) {
+    private static @Nullable Register readRegister(ByteReader in, int siblings) {
         if (in.peek("replaced writes") != REGISTER_MARKER) {
             return null;
         }
-        if (siblings.isEmpty()) {
+        if (siblings == 0) {
             throw in.malformed("a register without a version");
         }
         in.u8("the marker of a register");
@@ -328,7 +329,7 @@ public final class StateCodec {
         out.bytes(content.value());
         out.text(content.contentType());
         out.count(content.metadata().size());
-        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+        for (Map.Entry<String, String> entry : content.metadataEntries()) {
             out.text(entry.getKey()).text(entry.getValue());
         }
         out.bytes(content.idempotencyKey());
@@ -359,7 +360,7 @@ public final class StateCodec {
             throw in.malformed("a tombstone with a value");
         }
         int size = in.items("metadata entries", MIN_METADATA_BYTES);
-        SortedMap<String, String> metadata = new TreeMap<>();
+        SortedMap<String, String> metadata = size == 0 ? Collections.emptySortedMap() : new TreeMap<>();
         for (int i = 0; i < size; i++) {
             String name = in.text("metadata name");
             if (!metadata.isEmpty() && metadata.lastKey().compareTo(name) >= 0) {

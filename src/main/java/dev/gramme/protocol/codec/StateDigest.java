@@ -110,7 +110,7 @@ public final class StateDigest {
         hash = with(hash, content.value());
         hash = with(hash, content.idempotencyKey());
         hash = mix(hash ^ content.contentType().hashCode());
-        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+        for (Map.Entry<String, String> entry : content.metadataEntries()) {
             hash = mix(hash ^ entry.getKey().hashCode());
             hash = mix(hash ^ entry.getValue().hashCode());
         }
