@@ -17,6 +17,7 @@ import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.directory.SavedRing;
 import dev.gramme.storage.directory.SmallFile;
 import dev.gramme.storage.file.BackgroundReads;
+import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.log.FsyncTimes;
 import dev.gramme.storage.log.LogPause;
@@ -91,9 +92,8 @@ public final class NodeStorage implements AutoCloseable {
         LogRecord record = LogRecord.of(mutations);
         // A delta is safe only if the key still has its base, so this is checked before the log record is applied.
         if (record.hasDeltas()) {
-            engine.checkpointer.deltasLogged(record.states().stream()
-                    .mapToLong(state -> state.bytes().length)
-                    .sum());
+            engine.checkpointer.deltasLogged(
+                    record.states().stream().mapToLong(MemtableEntry::size).sum());
             record = applier.hasBases(record) ? record : record.whole();
         }
         // From here on every outcome must go to this callback, not to done: it also confirms or undoes drops.

@@ -17,6 +17,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
@@ -26,15 +27,18 @@ import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.partition.PartitionQuarantine;
+import dev.gramme.testing.Allocations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -309,5 +313,14 @@ class LoggedDeltasTest {
         String value = new String(first.array(), StandardCharsets.ISO_8859_1);
         String content = Files.readString(file, StandardCharsets.ISO_8859_1);
         Files.writeString(file, content.replace(value, "x" + value.substring(1)), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void logging_a_delta_does_not_copy_its_state() {
+        Iterator<Mutation> votes =
+                IntStream.range(2, 12).mapToObj(this::vote).toList().iterator();
+
+        assertThat(Allocations.leastBytesOf(() -> Fixture.persistNow(storage, votes.next())))
+                .isLessThan(StateCodec.sizeHint(state(1)) / 2);
     }
 }
