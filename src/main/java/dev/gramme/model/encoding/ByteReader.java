@@ -78,6 +78,11 @@ public final class ByteReader {
         return value;
     }
 
+    /** Reads eight bytes that the caller knows to be there, without a reader. */
+    public static long int64At(byte[] array, int offset) {
+        return (long) ByteWriter.LONGS.get(array, offset);
+    }
+
     /**
      * Reads an unsigned number in its shortest form. A longer form is malformed, so that equal values have equal bytes.
      */

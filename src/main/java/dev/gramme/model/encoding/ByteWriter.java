@@ -54,6 +54,16 @@ public sealed class ByteWriter permits SliceWriter {
         return this;
     }
 
+    /** Overwrites four bytes of an array, without a writer. */
+    public static void int32At(byte[] array, int offset, int value) {
+        INTS.set(array, offset, value);
+    }
+
+    /** Overwrites eight bytes of an array, without a writer. */
+    public static void int64At(byte[] array, int offset, long value) {
+        LONGS.set(array, offset, value);
+    }
+
     /** Writes {@code value} as an unsigned number of one to ten bytes, for counters, which are mostly small. */
     public ByteWriter varint(long value) {
         ensure(10);

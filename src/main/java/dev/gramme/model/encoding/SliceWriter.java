@@ -21,7 +21,12 @@ public final class SliceWriter extends ByteWriter {
     private int sharedBytes;
 
     public SliceWriter() {
-        super(256);
+        this(256);
+    }
+
+    /** @param capacity the initial room for copied bytes; it grows as needed */
+    public SliceWriter(int capacity) {
+        super(capacity);
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.gramme.storage.file;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.model.encoding.SliceWriter;
 import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
@@ -24,8 +23,6 @@ public record MemtableEntry(Slices slices) {
     public static final int HEADER_BYTES = 9;
 
     private static final Visibility[] VISIBILITIES = Visibility.values();
-    private static final int SCRATCH_BYTES = 16 << 10;
-    private static final ThreadLocal<ByteWriter> SCRATCH = ThreadLocal.withInitial(() -> new ByteWriter(SCRATCH_BYTES));
 
     public MemtableEntry(byte[] bytes) {
         this(Slices.wrap(bytes));
@@ -36,17 +33,20 @@ public record MemtableEntry(Slices slices) {
         return new MemtableEntry(sharing(state).bytes());
     }
 
-    /** As {@link #of}, but the entry of a large state refers to its values instead of copying them. */
+    /** As {@link #of}, but the entry refers to long values instead of copying them. */
     public static MemtableEntry sharing(@Nullable VersionSet state) {
-        int size = HEADER_BYTES + (state == null ? 0 : StateCodec.sizeHint(state));
-        ByteWriter out = size <= SCRATCH_BYTES ? SCRATCH.get().clear() : new SliceWriter();
         if (state == null) {
-            out.int64(0).u8(Visibility.HIDDEN.ordinal());
-        } else {
-            StateCodec.write(
-                    out.int64(StateDigest.of(state)).u8(Visibility.of(state).ordinal()), state);
+            byte[] removal = new byte[HEADER_BYTES];
+            removal[Long.BYTES] = (byte) Visibility.HIDDEN.ordinal();
+            return new MemtableEntry(removal);
         }
-        return new MemtableEntry(out instanceof SliceWriter large ? large.toSlices() : Slices.of(out.toBytes()));
+        return new MemtableEntry(
+                ScratchWriter.encode(state, HEADER_BYTES + StateCodec.sizeHint(state), MemtableEntry::write));
+    }
+
+    private static void write(ByteWriter out, VersionSet state) {
+        StateCodec.write(
+                out.int64(StateDigest.of(state)).u8(Visibility.of(state).ordinal()), state);
     }
 
     /** The entry in one array. If it {@linkplain #sharing shares} values, each call copies them. */
@@ -60,9 +60,7 @@ public record MemtableEntry(Slices slices) {
 
     /** The size of the entry for a small state. */
     public static int sizeOf(VersionSet state) {
-        ByteWriter out = SCRATCH.get().clear();
-        StateCodec.write(out, state);
-        return HEADER_BYTES + out.size();
+        return HEADER_BYTES + ScratchWriter.sizeOf(state, StateCodec::write);
     }
 
     public boolean isRemoval() {
@@ -71,7 +69,7 @@ public record MemtableEntry(Slices slices) {
 
     /** The digest of the state; 0 for a removal. */
     public long digest() {
-        return new ByteReader(slices.array(), 0, Long.BYTES).int64("a digest");
+        return ByteReader.int64At(slices.array(), 0);
     }
 
     /**

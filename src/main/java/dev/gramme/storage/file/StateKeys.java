@@ -1,10 +1,11 @@
 package dev.gramme.storage.file;
 
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -35,32 +36,36 @@ public final class StateKeys {
 
     /** The first 8 bytes of the token, the bucket, a zero, the name. */
     public static byte[] of(Key key) {
+        return of(key, 0);
+    }
+
+    /** As {@link #of(Key)}, followed by {@code spareBytes} zeros for the caller to fill. */
+    public static byte[] of(Key key, int spareBytes) {
         byte[] bucket = key.encodedBucket().getBytes(StandardCharsets.UTF_8);
         byte[] name = key.encodedName().array();
-        return ByteBuffer.allocate(TOKEN_BYTES + bucket.length + 1 + name.length)
-                .putLong(key.token().high())
-                .put(bucket)
-                .put((byte) 0)
-                .put(name)
-                .array();
+        int nameAt = TOKEN_BYTES + bucket.length + 1;
+        byte[] bytes = new byte[nameAt + name.length + spareBytes];
+        ByteWriter.int64At(bytes, 0, key.token().high());
+        System.arraycopy(bucket, 0, bytes, TOKEN_BYTES, bucket.length);
+        System.arraycopy(name, 0, bytes, nameAt, name.length);
+        return bytes;
     }
 
     /** The first 64 bits of the token in these bytes of {@link #of(Key)}. */
     public static long token(byte[] bytes) {
-        return ByteBuffer.wrap(bytes).getLong();
+        return ByteReader.int64At(bytes, 0);
     }
 
     /** The lowest bytes that sort after the encoding of {@code key}. */
     public static byte[] after(Key key) {
-        byte[] bytes = of(key);
-        return Arrays.copyOf(bytes, bytes.length + 1);
+        return of(key, 1);
     }
 
     /** @throws StoreBrokenException if these bytes encode no key */
     public static Key key(byte[] bytes) {
         if (indexOfZero(bytes, TOKEN_BYTES) >= 0) {
             Key key = bucketAndName(bytes, TOKEN_BYTES);
-            if (key.token().high() == ByteBuffer.wrap(bytes).getLong()) {
+            if (key.token().high() == token(bytes)) {
                 return key;
             }
         }

@@ -2,7 +2,6 @@ package dev.gramme.storage.log;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
-import dev.gramme.model.encoding.SliceWriter;
 import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -14,6 +13,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.storage.file.MemtableEntry;
+import dev.gramme.storage.file.ScratchWriter;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -50,12 +50,14 @@ public final class MutationCodec {
 
     /** Encodes the mutations of one log record, without copying large states. */
     public static Slices encode(LogRecord record) {
-        SliceWriter out = new SliceWriter();
+        return ScratchWriter.encode(record, sizeHint(record.mutations()), MutationCodec::write);
+    }
+
+    private static void write(ByteWriter out, LogRecord record) {
         Iterator<MemtableEntry> states = record.states().iterator();
         for (Mutation mutation : record.mutations()) {
             write(out, mutation, states);
         }
-        return out.toSlices();
     }
 
     /** Estimates how many bytes {@code mutations} take. */

@@ -3,6 +3,7 @@ package dev.gramme.storage.partition;
 import static dev.gramme.model.version.Hashes.mix;
 
 import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -10,9 +11,7 @@ import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedCache;
 import java.lang.ref.WeakReference;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -147,9 +146,8 @@ final class StateCache {
     }
 
     private byte[] name(int partition, Key key) {
-        byte[] record = StateKeys.of(key);
-        return ByteBuffer.wrap(Arrays.copyOf(record, record.length + Integer.BYTES))
-                .putInt(record.length, generations[partition])
-                .array();
+        byte[] name = StateKeys.of(key, Integer.BYTES);
+        ByteWriter.int32At(name, name.length - Integer.BYTES, generations[partition]);
+        return name;
     }
 }
