@@ -31,23 +31,46 @@ public final class ByteDelta {
 
     private ByteDelta() {}
 
-    /** Returns null unless the delta is shorter than the target by about {@code minSavedBytes} or more. */
-    public static @Nullable Bytes between(Bytes base, Bytes target, int minSavedBytes) {
-        List<Run> runs = sharedRuns(base.array(), target.array());
-        int saved = runs.stream().mapToInt(run -> run.length - SAMPLE_BYTES).sum();
+    /**
+     * Returns null unless the delta is shorter than the target by about {@code minSavedBytes} or more.
+     *
+     * @param base in as many parts as the target. Each part of the target is compared only with its counterpart, so
+     *     a large one need not be copied to join it with the others
+     */
+    public static @Nullable Bytes between(List<Bytes> base, List<Bytes> target, int minSavedBytes) {
+        List<List<Run>> runs = new ArrayList<>(target.size());
+        int size = 0;
+        int saved = 0;
+        for (int i = 0; i < target.size(); i++) {
+            runs.add(sharedRuns(base.get(i).array(), target.get(i).array()));
+            size += target.get(i).size() + SAMPLE_BYTES;
+            saved += runs.get(i).stream()
+                    .mapToInt(run -> run.length - SAMPLE_BYTES)
+                    .sum();
+        }
         if (saved < minSavedBytes) {
             return null;
         }
-        runs.add(new Run(target.size(), 0, 0));
-        ByteWriter out = new ByteWriter(target.size() - saved + 2 * SAMPLE_BYTES);
+        ByteWriter out = new ByteWriter(size - saved + SAMPLE_BYTES);
+        int partOffset = 0;
+        for (int i = 0; i < target.size(); i++) {
+            writeSteps(out, target.get(i), runs.get(i), partOffset);
+            partOffset += base.get(i).size();
+        }
+        return out.toBytes();
+    }
+
+    /** @param partOffset where the counterpart begins in the base */
+    private static void writeSteps(ByteWriter out, Bytes part, List<Run> runs, int partOffset) {
         int end = 0;
         for (Run run : runs) {
             int literal = run.targetOffset - end;
-            out.count(literal).raw(target.array(), end, literal);
-            out.count(run.baseOffset).count(run.length);
+            out.count(literal).raw(part.array(), end, literal);
+            out.count(partOffset + run.baseOffset).count(run.length);
             end = run.targetOffset + run.length;
         }
-        return out.toBytes();
+        out.count(part.size() - end).raw(part.array(), end, part.size() - end);
+        out.count(0).count(0);
     }
 
     private static List<Run> sharedRuns(byte[] base, byte[] target) {
@@ -100,21 +123,21 @@ public final class ByteDelta {
     }
 
     /**
-     * Returns a reader of the target.
+     * Returns the target, which refers to the base for its long runs.
      *
      * @throws MalformedException if this is no delta for a base of that size
      */
-    public static ByteReader apply(Bytes base, Bytes delta) {
-        ByteWriter out = new ByteWriter(base.size() + delta.size());
+    public static Slices apply(Slices base, Bytes delta) {
+        SliceWriter out = new SliceWriter(delta.size());
         long copiesLeft = (long) MAX_COPIES * base.size();
         for (ByteReader in = new ByteReader(delta); in.remaining() > 0; ) {
             int literal = in.slice("literal bytes").remaining();
             out.raw(delta.array(), in.position() - literal, literal);
             int offset = in.count("the offset of a run", base.size());
             int length = in.count("the length of a run", (int) Math.min(copiesLeft, base.size() - offset));
-            out.raw(base.array(), offset, length);
+            base.shareWith(out, offset, offset + length);
             copiesLeft -= length;
         }
-        return new ByteReader(out.array(), 0, out.size());
+        return out.toSlices();
     }
 }

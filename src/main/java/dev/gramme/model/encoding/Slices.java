@@ -76,6 +76,29 @@ public final class Slices {
         return new Slices(header.array(), 0, header.size(), range);
     }
 
+    /** Copies the bytes from {@code from} and before {@code to}, as far as they exist. */
+    public Bytes copy(int from, int to) {
+        return rangeBehind(Bytes.EMPTY, from, to).toBytes();
+    }
+
+    /** Passes the bytes from {@code from} and before {@code to} to {@link ByteWriter#shared}. */
+    public void shareWith(ByteWriter out, int from, int to) {
+        for (Slices each = rangeBehind(Bytes.EMPTY, from, to).next; each != null; each = each.next) {
+            out.shared(each.array, each.offset, each.length);
+        }
+    }
+
+    /** Returns each range by itself. One that is a whole array is not copied. */
+    public List<Bytes> ranges() {
+        List<Bytes> ranges = new ArrayList<>();
+        for (Slices each = this; each != null; each = each.next) {
+            boolean isWhole = each.length == each.array.length;
+            ranges.add(Bytes.of(
+                    isWhole ? each.array : Arrays.copyOfRange(each.array, each.offset, each.offset + each.length)));
+        }
+        return ranges;
+    }
+
     public void writeTo(ByteWriter out) {
         for (Slices each = this; each != null; each = each.next) {
             out.raw(each.array, each.offset, each.length);

@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -50,6 +51,10 @@ import org.jspecify.annotations.Nullable;
 public final class StateCodec {
     /** Index, counter, time, flags and four empty parts. */
     private static final int MIN_SIBLING_BYTES = 15;
+    /** An actor and its counter. */
+    private static final int MAX_VECTOR_ENTRY_BYTES = 18;
+    /** Before the first value, apart from the entries of the vector. */
+    private static final int MAX_HEAD_BYTES = 64;
     /** Hash, time, index, counter. */
     private static final int MIN_REPLACED_BYTES = 18;
     /** Two empty texts. */
@@ -200,7 +205,38 @@ public final class StateCodec {
         }
     }
 
+    /**
+     * Reads a state that is in pieces. It finds the first sibling's value, which is most of a large state, and joins
+     * that apart from the rest, so that it is copied only once.
+     */
+    static VersionSet read(Slices bytes) {
+        int actors = new ByteReader(bytes.copy(0, MAX_HEAD_BYTES)).count("actors", bytes.size() / Long.BYTES);
+        ByteReader head = new ByteReader(bytes.copy(0, MAX_HEAD_BYTES + MAX_VECTOR_ENTRY_BYTES * actors));
+        CausalContext context = ContextCodec.readContext(head);
+        if (head.varint("siblings") == 0) {
+            return read(new ByteReader(bytes.toBytes()));
+        }
+        readDot(head, context, "a sibling");
+        head.int64("the time of a sibling");
+        if ((head.u8("the flags of a version") & EXPIRES) != 0) {
+            head.int64("the time of expiry");
+        }
+        Bytes before = bytes.copy(0, head.position());
+        int length = head.count("bytes of value", bytes.size());
+        int end = head.position() + length;
+        if (end > bytes.size()) {
+            throw head.malformed("a value that is cut short");
+        }
+        Bytes others = bytes.rangeBehind(before, end, bytes.size()).toBytes();
+        return read(new ByteReader(others), bytes.copy(head.position(), end));
+    }
+
     public static VersionSet read(ByteReader in) {
+        return read(in, null);
+    }
+
+    /** @param firstValue that of the first sibling, if the input lacks it and its length */
+    private static VersionSet read(ByteReader in, @Nullable Bytes firstValue) {
         CausalContext context = ContextCodec.readContext(in);
         int size = in.items("siblings", MIN_SIBLING_BYTES);
         Version[] siblings = new Version[size];
@@ -211,7 +247,8 @@ public final class StateCodec {
             }
             long time = in.int64("the time of a sibling");
             int flags = readFlags(in, TOMBSTONE | CONTIGUOUS | EXPIRES);
-            siblings[i] = new Version(dot, time, readContent(in, flags), (flags & CONTIGUOUS) != 0);
+            Content content = readContent(in, flags, i == 0 ? firstValue : null);
+            siblings[i] = new Version(dot, time, content, (flags & CONTIGUOUS) != 0);
         }
         Register register = readRegister(in, size);
         ResentWrites resent = readResent(in, context);
@@ -336,7 +373,7 @@ public final class StateCodec {
     }
 
     public static Content readContent(ByteReader in) {
-        return readContent(in, readFlags(in, TOMBSTONE | EXPIRES));
+        return readContent(in, readFlags(in, TOMBSTONE | EXPIRES), null);
     }
 
     private static int readFlags(ByteReader in, int known) {
@@ -347,14 +384,14 @@ public final class StateCodec {
         return flags;
     }
 
-    private static Content readContent(ByteReader in, int flags) {
+    private static Content readContent(ByteReader in, int flags, @Nullable Bytes givenValue) {
         boolean tombstone = (flags & TOMBSTONE) != 0;
         boolean hasExpiry = (flags & EXPIRES) != 0;
         long expiresMillis = hasExpiry ? in.int64("the time of expiry") : 0;
         if (hasExpiry && (tombstone || expiresMillis <= 0)) {
             throw in.malformed(tombstone ? "a tombstone that expires" : "a value that expires at " + expiresMillis);
         }
-        Bytes value = in.bytes("value");
+        Bytes value = givenValue != null ? givenValue : in.bytes("value");
         String contentType = in.text("content type");
         if (tombstone && !value.isEmpty() && contentType.isEmpty()) {
             throw in.malformed("a tombstone with a value");

@@ -5,11 +5,13 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.encoding.SliceWriter;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.StateDelta;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,16 +58,27 @@ public final class StateDeltas {
         if (!isLarge(base) || !isLarge(state) || (base.register() == null) != (state.register() == null)) {
             return null;
         }
-        Bytes target = encode(state);
-        Bytes edits = ByteDelta.between(encode(base), target, target.size() / 4);
+        Slices from = encode(base);
+        Slices to = encode(state);
+        // A document repeats nothing of the bytes around it. But a register may hold earlier values, and several
+        // siblings may each continue any other.
+        boolean isByParts = isOneDocument(base) && isOneDocument(state);
+        List<Bytes> baseParts = isByParts ? from.ranges() : List.of();
+        List<Bytes> parts = isByParts ? to.ranges() : List.of();
+        Bytes edits = isByParts && baseParts.size() == parts.size()
+                ? ByteDelta.between(baseParts, parts, to.size() / 4)
+                : ByteDelta.between(List.of(from.toBytes()), List.of(to.toBytes()), to.size() / 4);
         return edits == null ? null : delta(base, state, edits);
     }
 
-    /** Copies a large value only once. */
-    private static Bytes encode(VersionSet state) {
+    private static boolean isOneDocument(VersionSet state) {
+        return state.register() == null && state.siblings().size() == 1;
+    }
+
+    private static Slices encode(VersionSet state) {
         SliceWriter out = new SliceWriter();
         StateCodec.write(out, state);
-        return out.toBytes();
+        return out.toSlices();
     }
 
     /** Returns a delta without edits, which stands for a state that the receiver should already have. */

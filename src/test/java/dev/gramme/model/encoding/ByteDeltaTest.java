@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gramme.model.version.Bytes;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,24 +35,38 @@ class ByteDeltaTest {
                     .bytes(text(random.nextInt(50), 256))
                     .raw(base.array(), 0, cut - round)
                     .toBytes();
-            Bytes delta = ByteDelta.between(base, target, 1);
+            Bytes delta = ByteDelta.between(List.of(base), List.of(target), 1);
             assertThat(delta.size()).isLessThan(200);
-            ByteWriter rebuilt = new ByteWriter(0);
-            for (ByteReader in = ByteDelta.apply(base, delta); in.remaining() > 0; ) {
-                rebuilt.u8(in.u8("a byte"));
-            }
-            assertEquals(target, rebuilt.toBytes());
+            assertEquals(target, ByteDelta.apply(Slices.of(base), delta).toBytes());
         }
     }
 
     @Test
+    void a_delta_between_parts_applies_to_the_joined_base() {
+        List<Bytes> base = List.of(text(40, 256), text(9_000, 256), text(3_000, 256));
+        List<Bytes> target = List.of(text(50, 256), joined(List.of(text(7, 256), base.get(1))), base.get(2));
+
+        Bytes delta = ByteDelta.between(base, target, 1);
+
+        assertThat(delta.size()).isLessThan(200);
+        assertEquals(
+                joined(target), ByteDelta.apply(Slices.of(joined(base)), delta).toBytes());
+    }
+
+    private static Bytes joined(List<Bytes> parts) {
+        ByteWriter out = new ByteWriter(0);
+        parts.forEach(part -> out.raw(part.array(), 0, part.size()));
+        return out.toBytes();
+    }
+
+    @Test
     void unrelated_bytes_have_no_delta() {
-        assertNull(ByteDelta.between(text(9_000, 256), text(9_000, 256), 1));
+        assertNull(ByteDelta.between(List.of(text(9_000, 256)), List.of(text(9_000, 256)), 1));
     }
 
     @Test
     void a_delta_copies_neither_beyond_its_base_nor_many_times_its_size() {
-        Bytes base = text(100, 256);
+        Slices base = Slices.of(text(100, 256));
         Bytes beyond = Bytes.of(new byte[] {0, 1, 100});
         Bytes thrice = Bytes.of(new byte[] {0, 0, 100, 0, 0, 100, 0, 0, 100});
         assertThrows(MalformedException.class, () -> ByteDelta.apply(base, beyond));

@@ -419,7 +419,7 @@ final class RandomMessages {
         return new Ballot(number(), number(), number());
     }
 
-    private VersionSet strongState() {
+    VersionSet strongState() {
         Version version = new Version(new Dot(number(), 1 + count()), number(), content());
         KeyLock lock =
                 random.nextBoolean() ? null : new KeyLock(bytes(16), new Dot(number(), 1 + count()), version.dot());
