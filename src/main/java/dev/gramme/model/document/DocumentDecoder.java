@@ -87,7 +87,7 @@ final class DocumentDecoder {
                 groups.add(group);
             }
         }
-        return new RecentChanges(groups, forgotten, droppedTime);
+        return new RecentChanges(ChangeGroups.of(groups), forgotten, droppedTime);
     }
 
     /** Whether the group is no real change, but the marker whose time is {@link RecentChanges#droppedTime}. */

@@ -3,6 +3,7 @@ package dev.gramme.model.document;
 import dev.gramme.model.document.DocumentView.ShownTexts;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.encoding.SliceWriter;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
@@ -54,19 +55,33 @@ final class DocumentEncoder {
     /** Its index follows. */
     static final int APPENDED = 32;
 
+    /** A range of the encoded bytes. */
+    record Span(int offset, int length) {}
+
     /**
-     * A document and its bytes.
+     * Where the log is in the encoded bytes, and what its bytes depend on.
      *
-     * @param groups in the log, with the marker
-     * @param tailOffset where the second of them begins
+     * @param actors the first in the list of actors
+     * @param groups their number, with the marker
+     * @param rest all after the time of the first group, which alone depends on what precedes the log
      */
-    record Encoded(Document document, Bytes bytes, List<Long> logActors, int groups, int tailOffset) {
+    record EncodedLog(List<Long> actors, int groups, long firstTime, long lastTime, Span rest) {}
+
+    /**
+     * A document and its bytes. Most of a busy document is history that only grows at its end, so a later version
+     * copies those bytes.
+     *
+     * @param increments the recent ones of each tally, without their number
+     */
+    record Encoded(Document document, Bytes bytes, List<Span> increments, EncodedLog log) {
         int jsonBytes() {
             return DocumentDecoder.json(bytes).size();
         }
     }
 
     private final Document document;
+    private final @Nullable Encoded earlier;
+    private final List<Span> incrementSpans = new ArrayList<>();
     private final Map<Long, Integer> actors = new LinkedHashMap<>();
     private final List<Stamp> stamps;
     private final ByteWriter out;
@@ -78,25 +93,25 @@ final class DocumentEncoder {
     private long lastActor;
     private int lastActorIndex = -1;
 
-    private DocumentEncoder(Document document) {
+    private DocumentEncoder(Document document, @Nullable Encoded earlier) {
         this.document = document;
+        this.earlier = earlier;
         this.stamps = sortedStamps(document.parts());
-        this.out = new ByteWriter(1_024
-                + 40 * document.parts().size()
-                + 24 * document.changes().groups().size());
+        int newGroups = document.changes().groups().size() - (earlier == null ? 0 : earlier.log.groups);
+        int capacity = 1_024 + 40 * document.parts().size() + 24 * Math.max(0, newGroups);
+        this.out = earlier == null ? new ByteWriter(capacity) : new SliceWriter(capacity);
     }
 
     static Bytes encode(Document document) {
         return encode(document, null).bytes();
     }
 
-    /** @param earlier a version whose log is copied if this one only continues it; the bytes are the same either way */
+    /** @param earlier a version whose history is copied where this one continues it; the bytes are the same */
     static Encoded encode(Document document, @Nullable Encoded earlier) {
-        boolean continues = earlier != null && document.changes().continues(earlier.document.changes());
-        return new DocumentEncoder(document).encodeAfter(continues ? earlier : null);
+        return new DocumentEncoder(document, earlier).encode();
     }
 
-    private Encoded encodeAfter(@Nullable Encoded earlier) {
+    private Encoded encode() {
         ShownTexts shown = new ShownTexts();
         boolean hasLists =
                 document.parts().stream().anyMatch(part -> part.leaf().isAppended());
@@ -104,11 +119,17 @@ final class DocumentEncoder {
         ContextCodec.writeContext(out, document.context());
         ContextCodec.writeRanges(out, document.context());
         ContextCodec.writeContext(out, document.changes().forgotten().vector());
-        List<RecentChanges.Group> groups = groupsWithMarker(document.changes());
-        int copied = earlier == null ? 0 : earlier.groups;
+        RecentChanges log = document.changes();
+        Encoded continued = earlier != null && log.continues(earlier.document.changes()) ? earlier : null;
+        List<RecentChanges.Group> groups = continued == null
+                ? groupsWithMarker(log)
+                : log.groups()
+                        .subList(
+                                continued.document.changes().groups().size(),
+                                log.groups().size());
         // The log's actors come first, so that their indexes stay as long as it only grows.
-        (earlier == null ? List.<Long>of() : earlier.logActors).forEach(this::indexOf);
-        groups.subList(copied, groups.size()).forEach(group -> indexOf(group.actor()));
+        (continued == null ? List.<Long>of() : continued.log.actors).forEach(this::indexOf);
+        groups.forEach(group -> indexOf(group.actor()));
         List<Long> logActors = List.copyOf(actors.keySet());
         collectActors();
         out.list(actors.keySet(), out::int64);
@@ -118,24 +139,39 @@ final class DocumentEncoder {
         });
         writeParts(shown);
         out.list(document.tallies(), this::writeTally);
-        int tailOffset = writeLog(groups, earlier);
-        return new Encoded(document, out.toBytes(), logActors, groups.size(), tailOffset);
+        EncodedLog encodedLog = writeLog(continued, groups, logActors);
+        return new Encoded(document, out.toBytes(), incrementSpans, encodedLog);
     }
 
-    /** Returns the offset after the first group, whose time alone depends on what precedes the log. */
-    private int writeLog(List<RecentChanges.Group> groups, @Nullable Encoded earlier) {
-        out.count(groups.size());
-        if (groups.isEmpty()) {
-            return out.size();
+    /** Copies the log of {@code continued}, if there is one, and writes the groups after it. */
+    private EncodedLog writeLog(@Nullable Encoded continued, List<RecentChanges.Group> groups, List<Long> logActors) {
+        int count = groups.size() + (continued == null ? 0 : continued.log.groups);
+        out.count(count);
+        if (count == 0) {
+            return new EncodedLog(logActors, 0, 0, 0, spanFrom(out.size()));
         }
-        writeGroup(groups.getFirst());
-        int tailOffset = out.size();
-        if (earlier != null) {
-            out.raw(earlier.bytes.array(), earlier.tailOffset, earlier.bytes.size() - earlier.tailOffset);
-            time = groups.get(earlier.groups - 1).time();
+        long firstTime = continued == null ? groups.getFirst().time() : continued.log.firstTime;
+        writeTime(firstTime);
+        int offset = out.size();
+        if (continued == null) {
+            writeUndated(groups.getFirst());
+        } else {
+            copy(continued, continued.log.rest);
+            time = continued.log.lastTime;
         }
-        groups.subList(earlier == null ? 1 : earlier.groups, groups.size()).forEach(this::writeGroup);
-        return tailOffset;
+        for (RecentChanges.Group group : groups.subList(continued == null ? 1 : 0, groups.size())) {
+            writeTime(group.time());
+            writeUndated(group);
+        }
+        return new EncodedLog(logActors, count, firstTime, time, spanFrom(offset));
+    }
+
+    private void copy(Encoded source, Span span) {
+        out.shared(source.bytes.array(), span.offset, span.length);
+    }
+
+    private Span spanFrom(int offset) {
+        return new Span(offset, out.size() - offset);
     }
 
     private static List<RecentChanges.Group> groupsWithMarker(RecentChanges log) {
@@ -267,13 +303,29 @@ final class DocumentEncoder {
         out.text(tally.path()).count(indexOf(tally.actor())).varint(tally.since());
         writePoint(tally.total());
         out.varint(tally.forgotten());
-        writeIncrements(tally.recent());
+        writeRecent(tally.recent());
         out.count(tally.resets().size());
         for (Tally.Reset reset : tally.resets()) {
             writePoint(reset.upTo());
             writeDot(reset.by());
         }
-        writeIncrements(tally.repeated());
+        out.count(tally.repeated().size());
+        writeIncrements(tally.repeated(), 0);
+    }
+
+    private void writeRecent(Increments recent) {
+        int offset = out.count(recent.size()).size();
+        int tally = incrementSpans.size();
+        int copied = 0;
+        if (earlier != null && tally < earlier.increments.size()) {
+            Increments before = earlier.document.tallies().get(tally).recent();
+            if (recent.startsWith(before)) {
+                copy(earlier, earlier.increments.get(tally));
+                copied = before.size();
+            }
+        }
+        writeIncrements(recent, copied);
+        incrementSpans.add(spanFrom(offset));
     }
 
     private void writePoint(Tally.Point point) {
@@ -281,11 +333,10 @@ final class DocumentEncoder {
     }
 
     /** Writes the difference to the counter before, with a bit that says whether the amount is another one. */
-    private void writeIncrements(Increments increments) {
-        out.count(increments.size());
-        long counter = 0;
-        Object amount = null;
-        for (int i = 0; i < increments.size(); i++) {
+    private void writeIncrements(Increments increments, int from) {
+        long counter = from == 0 ? 0 : increments.counter(from - 1);
+        Object amount = from == 0 ? null : increments.amount(from - 1);
+        for (int i = from; i < increments.size(); i++) {
             boolean isSame = increments.amount(i).equals(amount);
             out.varint(((increments.counter(i) - counter) << 1) | (isSame ? 0 : 1));
             if (!isSame) {
@@ -296,8 +347,7 @@ final class DocumentEncoder {
         }
     }
 
-    private void writeGroup(RecentChanges.Group group) {
-        writeTime(group.time());
+    private void writeUndated(RecentChanges.Group group) {
         out.count(indexOf(group.actor())).count(group.size());
         long counter = 0;
         for (int i = 0; i < group.size(); i++) {

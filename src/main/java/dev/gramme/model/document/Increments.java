@@ -9,25 +9,30 @@ import java.util.stream.IntStream;
  * The recent increments of a {@link Tally}. Each has an amount and the counter of its dot, and they are in the order of
  * the counters. They tell what the sum was when a client read it, and what a retried change has added. A busy number
  * has thousands, so they are two parallel arrays. Immutable.
+ *
+ * <p>Increments share these arrays with those that they extend, and only write behind their end. So {@link #plus} is
+ * not thread-safe.
  */
 final class Increments {
-    static final Increments NONE = new Increments(new long[0], new BigDecimal[0]);
+    static final Increments NONE = new Increments(new long[0], new BigDecimal[0], 0);
 
     private final long[] counters;
     private final BigDecimal[] amounts;
+    private final int size;
 
-    private Increments(long[] counters, BigDecimal[] amounts) {
+    private Increments(long[] counters, BigDecimal[] amounts, int size) {
+        this.size = size;
         this.counters = counters;
         this.amounts = amounts;
     }
 
     /** Takes ownership of the arrays. The counters are ascending. */
     static Increments of(long[] counters, BigDecimal[] amounts) {
-        return counters.length == 0 ? NONE : new Increments(counters, amounts);
+        return counters.length == 0 ? NONE : new Increments(counters, amounts, counters.length);
     }
 
     int size() {
-        return counters.length;
+        return size;
     }
 
     long counter(int index) {
@@ -40,7 +45,7 @@ final class Increments {
 
     /** Returns the index of the increment with this counter; negative if there is none. */
     int find(long counter) {
-        return Arrays.binarySearch(counters, counter);
+        return Arrays.binarySearch(counters, 0, size, counter);
     }
 
     /** Returns the index of the first increment after this counter. */
@@ -52,7 +57,7 @@ final class Increments {
     /** Returns the sum of the increments after one counter and up to another. */
     BigDecimal sum(long after, long upTo) {
         BigDecimal sum = BigDecimal.ZERO;
-        for (int i = firstAfter(after); i < counters.length && counters[i] <= upTo; i++) {
+        for (int i = firstAfter(after); i < size && counters[i] <= upTo; i++) {
             sum = sum.add(amounts[i]);
         }
         return sum;
@@ -72,45 +77,64 @@ final class Increments {
     /**
      * Returns these increments and later ones.
      *
-     * @param more each with its amount as {@code sum}, and with ascending counters; those with the same counter are
-     *     added up
+     * @param more at least one, each with its amount as {@code sum}, and with ascending counters; those with the same
+     *     counter are added up
      */
     Increments plus(List<Tally.Point> more) {
-        long[] allCounters = Arrays.copyOf(counters, counters.length + more.size());
-        BigDecimal[] allAmounts = Arrays.copyOf(amounts, amounts.length + more.size());
-        int size = counters.length;
+        int needed = size + more.size();
+        long[] allCounters = counters;
+        BigDecimal[] allAmounts = amounts;
+        // If the next place is taken, other increments have already extended these; and a repeated counter would change
+        // the last amount, which is shared. Both need arrays of their own.
+        if (needed > counters.length
+                || amounts[size] != null
+                || (size > 0 && counters[size - 1] == more.getFirst().counter())) {
+            allCounters = Arrays.copyOf(counters, needed + needed / 8);
+            allAmounts = new BigDecimal[allCounters.length];
+            System.arraycopy(amounts, 0, allAmounts, 0, size);
+        }
+        int end = size;
         for (Tally.Point one : more) {
-            if (size > 0 && allCounters[size - 1] == one.counter()) {
-                allAmounts[size - 1] = allAmounts[size - 1].add(one.sum());
+            if (end > 0 && allCounters[end - 1] == one.counter()) {
+                allAmounts[end - 1] = allAmounts[end - 1].add(one.sum());
             } else {
-                allCounters[size] = one.counter();
-                allAmounts[size++] = one.sum();
+                allCounters[end] = one.counter();
+                allAmounts[end++] = one.sum();
             }
         }
-        return new Increments(Arrays.copyOf(allCounters, size), Arrays.copyOf(allAmounts, size));
+        return new Increments(allCounters, allAmounts, end);
+    }
+
+    /** Whether these are the other increments, and perhaps later ones. */
+    boolean startsWith(Increments other) {
+        int common = other.size;
+        return size >= common
+                && (counters == other.counters
+                        || (Arrays.equals(counters, 0, common, other.counters, 0, common)
+                                && Arrays.equals(amounts, 0, common, other.amounts, 0, common)));
     }
 
     Increments union(Increments other) {
-        if (other.size() == 0 || equals(other)) {
+        if (startsWith(other)) {
             return this;
         }
-        if (size() == 0) {
+        if (other.startsWith(this)) {
             return other;
         }
         long[] all = new long[size() + other.size()];
         BigDecimal[] with = new BigDecimal[all.length];
-        int size = 0;
+        int end = 0;
         int i = 0;
         int j = 0;
         while (i < size() || j < other.size()) {
             boolean isOwn = j == other.size() || (i < size() && counters[i] <= other.counters[j]);
             long counter = isOwn ? counters[i] : other.counters[j];
-            all[size] = counter;
-            with[size++] = isOwn ? amounts[i] : other.amounts[j];
+            all[end] = counter;
+            with[end++] = isOwn ? amounts[i] : other.amounts[j];
             i += i < size() && counters[i] == counter ? 1 : 0;
             j += j < other.size() && other.counters[j] == counter ? 1 : 0;
         }
-        return new Increments(Arrays.copyOf(all, size), Arrays.copyOf(with, size));
+        return of(Arrays.copyOf(all, end), Arrays.copyOf(with, end));
     }
 
     Increments without(long counter) {
@@ -128,21 +152,17 @@ final class Increments {
         int first = firstAfter(counter);
         return first == 0
                 ? this
-                : of(
-                        Arrays.copyOfRange(counters, first, counters.length),
-                        Arrays.copyOfRange(amounts, first, amounts.length));
+                : of(Arrays.copyOfRange(counters, first, size), Arrays.copyOfRange(amounts, first, size));
     }
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Increments increments
-                && Arrays.equals(counters, increments.counters)
-                && Arrays.equals(amounts, increments.amounts);
+        return other instanceof Increments increments && size == increments.size && startsWith(increments);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(counters);
+        return Arrays.hashCode(Arrays.copyOf(counters, size));
     }
 
     @Override

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * @param droppedTime the hybrid logical time just after the latest dropped group; 0 if unknown. The list can't tell,
  *     because a merge with a stale replica puts older groups before the gap
  */
-record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTime) {
+record RecentChanges(ChangeGroups groups, CausalContext forgotten, long droppedTime) {
 
     static final int MIN_CHANGES = 128;
     static final int MAX_REWRITES = 16;
@@ -51,7 +51,7 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
      */
     private static final int KEPT_PER_DROPPED = 16;
 
-    static final RecentChanges NONE = new RecentChanges(List.of(), CausalContext.EMPTY, 0);
+    static final RecentChanges NONE = new RecentChanges(ChangeGroups.NONE, CausalContext.EMPTY, 0);
 
     /**
      * The changes that one version has carried out. The arrays have an entry for each of them.
@@ -115,20 +115,14 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
     /** Returns the latest change with this key; null if there is none. */
     @Nullable
     Found find(long keyHash) {
-        for (int i = groups.size() - 1; keyHash != 0 && i >= 0; i--) {
-            Group group = groups.get(i);
-            for (int j = 0; j < group.size(); j++) {
-                if (group.keyHashes[j] == keyHash) {
-                    return new Found(new Stamp(group.dot(j), group.time), group.digests[j]);
-                }
-            }
-        }
-        return null;
+        return keyHash == 0 ? null : groups.find(keyHash);
     }
 
     /** Adds a group, and drops the earlier ones that the document need not remember any longer. */
     RecentChanges with(Group group, RetryWindow window, long wallMillis, Predicate<Group> isRewrite) {
-        RecentChanges all = new RecentChanges(inserting(group), forgotten, droppedTime);
+        boolean isLatest = groups.isEmpty() || Group.ORDER.compare(groups.getLast(), group) <= 0;
+        RecentChanges all = new RecentChanges(
+                isLatest ? groups.plus(group) : ChangeGroups.of(inserting(group)), forgotten, droppedTime);
         return all.latest(all.groupsToKeep(group, window, wallMillis), isRewrite);
     }
 
@@ -144,18 +138,14 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
      * Whether this is the earlier log with further groups at its end, so that {@link DocumentEncoder} can copy the
      * earlier bytes. The new groups must also sort after the marker that it writes for {@link #droppedTime}.
      */
-    @SuppressWarnings("ReferenceEquality")
     boolean continues(RecentChanges earlier) {
         int size = earlier.groups.size();
-        boolean isSame = size > 0
+        return size > 0
                 && groups.size() > size
                 && droppedTime == earlier.droppedTime
                 && groups.get(size).time > droppedTime
-                && forgotten.equals(earlier.forgotten);
-        for (int i = 0; isSame && i < size; i++) {
-            isSame = groups.get(i) == earlier.groups.get(i);
-        }
-        return isSame;
+                && forgotten.equals(earlier.forgotten)
+                && groups.startsWith(earlier.groups);
     }
 
     /** Whether some replica has dropped the history of the group, although the group itself is still listed. */
@@ -219,7 +209,7 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
             i += order <= 0 ? 1 : 0;
             j += order >= 0 ? 1 : 0;
         }
-        return new RecentChanges(all, gone, Math.max(droppedTime, other.droppedTime));
+        return new RecentChanges(ChangeGroups.of(all), gone, Math.max(droppedTime, other.droppedTime));
     }
 
     /** Returns the dots of each change that two nodes have carried out, because it was retried; each list in order. */
@@ -311,21 +301,25 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
     }
 
     private int groupsToKeep(Group added, RetryWindow window, long wallMillis) {
-        int all = 0;
-        for (Group group : groups) {
-            all += group.size();
-        }
-        int left = all;
+        // Once a group is kept, so are all later ones, and the first of them can be found by bisection.
         int dropped = 0;
-        boolean isAnyOverdue = false;
-        while (!groups.get(dropped).equals(added) && !isKept(groups.get(dropped), left, window, wallMillis)) {
-            Group due = groups.get(dropped++);
-            left -= due.size();
-            // After a day, a client may use the idempotency key again, and its new change would be refused or taken for
-            // a retry. So such a group is dropped at once, without waiting for more to be due.
-            isAnyOverdue |= due.keyHashes[0] != 0 && due.ageMillis(wallMillis) > RetryWindow.DAY_MILLIS;
+        for (int kept = Collections.binarySearch(groups, added, Group.ORDER); dropped < kept; ) {
+            int middle = (dropped + kept) >>> 1;
+            if (isKept(groups.get(middle), groups.changesFrom(middle), window, wallMillis)) {
+                kept = middle;
+            } else {
+                dropped = middle + 1;
+            }
         }
-        return isAnyOverdue || (all - left) * KEPT_PER_DROPPED >= left ? groups.size() - dropped : groups.size();
+        // After a day, a client may use the idempotency key again, and its new change would be refused or taken for a
+        // retry. So such a group is dropped at once, without waiting for more to be due.
+        boolean isAnyOverdue = false;
+        for (int i = 0; i < dropped && groups.get(i).ageMillis(wallMillis) > RetryWindow.DAY_MILLIS; i++) {
+            isAnyOverdue |= groups.get(i).keyHashes[0] != 0;
+        }
+        int left = groups.changesFrom(dropped);
+        boolean isWorthwhile = (groups.changesFrom(0) - left) * KEPT_PER_DROPPED >= left;
+        return isAnyOverdue || isWorthwhile ? groups.size() - dropped : groups.size();
     }
 
     /** Returns only the latest {@code kept} groups, after the entries of the uninformed writes that outlive the log. */
@@ -343,7 +337,7 @@ record RecentChanges(List<Group> groups, CausalContext forgotten, long droppedTi
             }
         }
         left.addAll(groups.subList(dropped, groups.size()));
-        return new RecentChanges(left, gone, Math.max(droppedTime, groups.get(dropped - 1).time + 1));
+        return new RecentChanges(ChangeGroups.of(left), gone, Math.max(droppedTime, groups.get(dropped - 1).time + 1));
     }
 
     /** @param left the number of changes from this group on */

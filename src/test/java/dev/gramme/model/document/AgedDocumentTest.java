@@ -9,10 +9,12 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.RetryWindow;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.message.StateDelta;
+import dev.gramme.testing.Allocations;
 import java.util.List;
 import java.util.Random;
 import java.util.function.IntFunction;
@@ -87,6 +89,59 @@ class AgedDocumentTest {
                     .content()
                     .value();
             assertThat(document.content().value()).isEqualTo(anew);
+        }
+    }
+
+    private DocumentState incremented(DocumentState document, int counter) {
+        Action action = TestReplica.change(Change.patch(Bytes.utf8(ONE_MORE)), "change " + counter);
+        return document.with(
+                List.of(new DocumentState.Asked(new Dot(1, counter), action)),
+                CausalContext.EMPTY,
+                HybridLogicalClock.firstOf(++time.wallMillis),
+                RetryWindow.DEFAULT,
+                time.wallMillis);
+    }
+
+    private static VersionSet stored(DocumentState document, int counter) {
+        return VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(new Dot(1, counter), counter, document.content()));
+    }
+
+    @Test
+    void each_owner_copies_a_long_history_only_once_for_an_increment() {
+        int changes = 5_000;
+        DocumentState document = DocumentState.of(VersionSet.EMPTY);
+        for (int counter = 1; counter <= changes; counter++) {
+            document = incremented(document, counter);
+        }
+        DocumentState aged = document;
+        VersionSet before = stored(aged, changes);
+        VersionSet[] after = new VersionSet[1];
+        long changing = Allocations.bytesOf(() -> after[0] = stored(incremented(aged, changes + 1), changes + 1));
+        StateDelta delta = StateDeltas.ofDocument(before, after[0]);
+        assertThat(StateDeltas.apply(delta, before)).isEqualTo(after[0]);
+
+        long size = StateCodec.encode(before).size();
+        assertThat(changing).isLessThan(size * 5 / 4);
+        assertThat(Allocations.bytesOf(() -> StateDeltas.ofDocument(before, after[0])))
+                .isLessThan(size / 4);
+        assertThat(Allocations.bytesOf(() -> StateDeltas.apply(delta, before))).isLessThan(size * 5 / 4);
+    }
+
+    @Test
+    void two_changes_of_one_version_do_not_see_each_other() {
+        DocumentState document = DocumentState.of(VersionSet.EMPTY);
+        for (int counter = 1; counter < 200; counter += 2) {
+            DocumentState discarded = incremented(document, counter);
+            Bytes bytes = discarded.content().value();
+            document = incremented(document, counter + 1);
+
+            // A stored document is encoded anew, from the arrays that the second change might have overwritten.
+            VersionSet state = new VersionSet(CausalContext.of(new Dot(1, counter)), List.of());
+            assertThat(discarded.storedIn(state).content().value()).isEqualTo(bytes);
+            assertThat(document.find(TestReplica.change(Change.RENEWAL, "change " + counter)))
+                    .isNull();
+            assertThat(discarded.find(TestReplica.change(Change.RENEWAL, "change " + counter)))
+                    .isNotNull();
         }
     }
 
