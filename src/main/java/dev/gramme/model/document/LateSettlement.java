@@ -168,7 +168,8 @@ final class LateSettlement {
         List<Part> lostOfOther = lost(other, parts, shown, log);
         ByPath<Tally> tallies = ByPath.ofTallies(merged.tallies());
         for (Part part : Stream.concat(
-                        olderParts(lostOfOne, lostOfOther, reads, log), olderParts(lostOfOther, lostOfOne, reads, log))
+                        olderParts(lostOfOne, lostOfOther, reads, merged),
+                        olderParts(lostOfOther, lostOfOne, reads, merged))
                 .toList()) {
             CausalContext read = reads.getOrDefault(part.written().dot(), CausalContext.EMPTY);
             // A rewritten number includes the increments that its client had read, which must not count twice.
@@ -210,10 +211,18 @@ final class LateSettlement {
      * @param reads by uninformed write, all that its client had read
      */
     private static Stream<Part> olderParts(
-            List<Part> parts, List<Part> others, Map<Dot, CausalContext> reads, RecentChanges log) {
+            List<Part> parts, List<Part> others, Map<Dot, CausalContext> reads, Document merged) {
+        CausalContext forgotten = merged.changes().forgotten();
+        // One side has forgotten a write and dropped the originals, and the other has withdrawn its parts in their
+        // favour.
+        Places withdrawn = Places.of(merged.parts().stream()
+                .filter(part -> part.isRemovedBy(part.written())
+                        && forgotten.covers(part.written().dot()))
+                .toList());
         Predicate<Part> isRewritten = part -> reads.containsKey(part.written().dot());
-        Predicate<Part> isLate =
-                part -> reads.get(part.written().dot()) instanceof CausalContext read && !read.covers(log.forgotten());
+        Predicate<Part> isLate = part -> reads.get(part.written().dot()) instanceof CausalContext read
+                && (!read.covers(forgotten)
+                        || withdrawn.inPlaceOf(part.leaf()).findAny().isPresent());
         Places rivals = Places.of(others.stream().filter(isRewritten).toList());
         return parts.stream()
                 .filter(part -> rivals.rivalsOf(part.leaf())

@@ -87,7 +87,14 @@ record ReadDocument(
                 && !unsettled.containsKey(written);
     }
 
-    /** The same for a reset, which {@link UninformedWrite} notes on its copy of the number. */
+    /** Whether an unsettled write had replaced the part, so that the client saw that write's value, or none. */
+    private boolean wasRewritten(Part part) {
+        return !unsettled.isEmpty()
+                && unsettled.values().stream()
+                        .anyMatch(replaced -> replaced.covers(part.written().dot()));
+    }
+
+    /** Like {@link #wasPassedOnLater(Removal, Part)} for a reset, which {@link UninformedWrite} notes on its copy of the number. */
     private static boolean wasPassedOnLater(Tally.Reset reset, Tally tally, ByPath<Part> copies) {
         return copies.at(tally.path()).stream()
                 .flatMap(copy -> copy.removals().stream())
@@ -106,7 +113,7 @@ record ReadDocument(
         Map<String, Part> latest = new HashMap<>();
         Map<String, Part> latestNumber = new HashMap<>();
         for (Part part : allParts) {
-            if (part.leaf().isValue() && contains(part)) {
+            if (part.leaf().isValue() && contains(part) && !wasRewritten(part)) {
                 latest.merge(part.leaf().path(), part, ReadDocument::later);
                 if (Numbers.isCountable(part.leaf().text())) {
                     latestNumber.merge(part.leaf().path(), part, ReadDocument::later);

@@ -75,6 +75,12 @@ class ShortHistoriesTest {
                 // Each side has removed the other's copy of an item, in a set that was once empty.
                 "READ@2 DELETE_LATE@1 ADD@1 REMOVE@1 EDIT_LATE@2 SAVE_AGAIN@1 RECEIVE@2<1 EDIT_ACROSS@1<0"
                         + " RECEIVE@0<2 SAVE_AGAIN@0 FORGET@1",
+                // A client has read one uninformed write after another had removed its number.
+                "ADD@2 EDIT@2 ADD@0 READ@0 SAVE_AGAIN@0 EDIT_LATE@2 SAVE_AGAIN@1 RECEIVE@2<1 READ@2 EDIT_LATE@0",
+                // One side has settled an uninformed write, and another has forgotten it.
+                "ADD@1 EDIT_ACROSS@0<1 RETRY@2 RECEIVE@1<0 RECEIVE@1<2 FORGET@0 EDIT_ACROSS@1<0 EDIT_ACROSS@0<1",
+                "EDIT_ACROSS@1<2 SAVE_AGAIN@0 ADD@2 EDIT@2 RECEIVE@1<0 RETRY@1 RECEIVE@2<1 ADD@2 FORGET@0"
+                        + " EDIT_ACROSS@0<1",
                 // Settling repeats a reset at the sum of 10.
                 "EDIT_ACROSS@0<1 ADD@0 SAVE_AGAIN@1 ADD@0 EDIT_ACROSS@1<0 EDIT_ACROSS@0<1 REMOVE@0 ADD@0"
                         + " EDIT_ACROSS@0<1 EDIT_ACROSS@1<0"
