@@ -16,6 +16,10 @@ final class Floors {
     /** The floor of a checker without a row, in percent. */
     private static final int USUAL_PERCENT = 97;
 
+    /** No table lets the checkers demand less of all the requests during faults, in percent. */
+    private static final Map<String, Integer> TARGETS =
+            Map.of(Tally.Requests.PLAIN.toString(), 70, Tally.Requests.STRONG.toString(), 50);
+
     /** In percent. A campaign of at least {@link #MIN_SEEDS} prints a new table. */
     static final Floors RECORDED = new Floors("""
             94 AcknowledgedWritesSurvive
@@ -59,6 +63,7 @@ final class Floors {
         all.add(large);
         SortedMap<String, Double> shares = new TreeMap<>(all.judgedPercents());
         for (Tally.Requests kind : Tally.Requests.values()) {
+            shares.put(kind.toString(), all.judgedPercent(kind));
             shares.put(kind + " in small seeds", small.judgedPercent(kind));
             shares.put(kind + " in large seeds", large.judgedPercent(kind));
         }
@@ -85,19 +90,11 @@ final class Floors {
     static String tableFor(SortedMap<String, Double> shares) {
         StringBuilder table = new StringBuilder();
         shares.forEach((name, percent) -> {
-            int floor = (int) Math.max(targetOf(name), percent - (100 - percent) / 3 - 2);
+            int floor = (int) Math.max(TARGETS.getOrDefault(name, 0), percent - (100 - percent) / 3 - 2);
             if (floor < USUAL_PERCENT) {
                 table.append(floor).append(' ').append(name).append('\n');
             }
         });
         return table.toString();
-    }
-
-    /** No table lets the checkers demand less of the requests during faults. */
-    private static int targetOf(String name) {
-        if (name.startsWith(Tally.Requests.PLAIN.toString())) {
-            return 70;
-        }
-        return name.startsWith(Tally.Requests.STRONG.toString()) ? 50 : 0;
     }
 }

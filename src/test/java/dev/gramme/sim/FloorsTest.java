@@ -38,12 +38,13 @@ class FloorsTest {
 
     @Test
     void no_table_accepts_less_than_half_of_the_strong_requests() {
-        tally.requestedDuringFault(Tally.Requests.STRONG, Excuse.NODE_DOWN);
-        tally.requestedDuringFault(Tally.Requests.STRONG, Excuse.NODE_DOWN);
+        for (int i = 0; i < 3; i++) {
+            tally.requestedDuringFault(Tally.Requests.STRONG, Excuse.NODE_DOWN);
+        }
         SortedMap<String, Double> shares = shares();
 
         assertThat(new Floors(Floors.tableFor(shares)).violations(shares))
-                .containsExactly("strong requests in small seeds: judged 33.3%, below the floor of 50%");
+                .containsExactly("strong requests: judged 40.0%, below the floor of 50%");
     }
 
     @Test

@@ -126,7 +126,7 @@ public final class WatchedRequest {
             return null;
         }
         for (Excuse own : hindrances.of(asked.node())) {
-            if (!BEARABLE.contains(own)) {
+            if (!BEARABLE.contains(own) && (own != Excuse.DISK_SLOW || mayWaitForOwnDisk())) {
                 return own;
             }
         }
@@ -140,6 +140,15 @@ public final class WatchedRequest {
             return local;
         }
         return excuseByTime(outcome);
+    }
+
+    /** A put waits for its coordinator's disk. A get asks other replicas instead. */
+    private boolean mayWaitForOwnDisk() {
+        return request.isPut() && (owners().contains(asked.node()) || needsLastResorts());
+    }
+
+    private boolean needsLastResorts() {
+        return needs.stream().anyMatch(need -> count(need.owners(), this::isTrusted) < need.count());
     }
 
     /** Whether the asked node had a full queue, or each owner that could have coordinated the put. */
@@ -191,8 +200,7 @@ public final class WatchedRequest {
     }
 
     private @Nullable Excuse excuseByTime(Object outcome) {
-        boolean needsLastResorts =
-                needs.stream().anyMatch(need -> count(need.owners(), this::isTrusted) < need.count());
+        boolean needsLastResorts = needsLastResorts();
         WorstCase worst = worstCase(needsLastResorts);
         boolean mayTakeOver = owners().contains(asked.node()) || needsLastResorts;
         boolean isUnknown = outcome instanceof PutOutcome.Indeterminate && wasForwarded;

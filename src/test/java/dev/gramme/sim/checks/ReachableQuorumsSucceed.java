@@ -9,6 +9,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
 import dev.gramme.sim.availability.ActiveFaults;
 import dev.gramme.sim.availability.PlainRequest;
 import dev.gramme.sim.availability.Recoveries;
@@ -90,30 +91,65 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         if (!hasBegun || Bucket.isStrong(key) || Bucket.isAboutIndexes(key)) {
             return answer;
         }
-        recoveries.observe();
-        WatchedRequest request =
-                new WatchedRequest(cluster, recoveries, asked, new PlainRequest(command, cluster.partitionOf(key)));
-        inFlight.add(request);
-        boolean isDuringFault = ActiveFaults.isAnyIn(cluster);
-        Consumer<Object> end = outcome -> {
-            if (inFlight.remove(request)) {
-                if (outcome instanceof PutOutcome.Failed failed
-                        && failed.failure() == Failure.LATE_ATTEMPT
-                        && command.options().attempt() == null) {
-                    addFinding(request + "; it was no hedge, but got " + outcome);
-                }
-                Excuse excuse = judge(request, outcome);
-                if (isDuringFault) {
-                    tally().requestedDuringFault(Tally.Requests.PLAIN, excuse);
-                }
-            }
-        };
-        long patienceNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
-        cluster.timeline().after(patienceNanos, () -> end.accept("no answer"));
+        Watch watch = new Watch(asked, command);
+        SimNode node = cluster.node(asked.node());
+        if (node.isPaused()) {
+            node.beforeResuming(watch::beginAgain);
+        }
         return outcome -> {
-            end.accept(outcome);
+            watch.end(outcome);
             answer.accept(outcome);
         };
+    }
+
+    /** One request in flight. */
+    private final class Watch {
+        private final NodeProcess asked;
+        private final KeyCommand command;
+        private final boolean isDuringFault = ActiveFaults.isAnyIn(cluster);
+        private WatchedRequest request;
+
+        Watch(NodeProcess asked, KeyCommand command) {
+            this.asked = asked;
+            this.command = command;
+            this.request = begin();
+        }
+
+        private WatchedRequest begin() {
+            recoveries.observe();
+            WatchedRequest begun = new WatchedRequest(
+                    cluster, recoveries, asked, new PlainRequest(command, cluster.partitionOf(command.key())));
+            inFlight.add(begun);
+            long patienceNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
+            cluster.timeline().after(patienceNanos, () -> end(begun, "no answer"));
+            return begun;
+        }
+
+        /** The request has waited for the end of a pause, and its deadline runs only from now. */
+        void beginAgain() {
+            if (inFlight.remove(request)) {
+                request = begin();
+            }
+        }
+
+        void end(Object outcome) {
+            end(request, outcome);
+        }
+
+        private void end(WatchedRequest ended, Object outcome) {
+            if (!inFlight.remove(ended)) {
+                return;
+            }
+            if (outcome instanceof PutOutcome.Failed failed
+                    && failed.failure() == Failure.LATE_ATTEMPT
+                    && command.options().attempt() == null) {
+                addFinding(ended + "; it was no hedge, but got " + outcome);
+            }
+            Excuse excuse = judge(ended, outcome);
+            if (isDuringFault) {
+                tally().requestedDuringFault(Tally.Requests.PLAIN, excuse);
+            }
+        }
     }
 
     private @Nullable Excuse judge(WatchedRequest request, Object outcome) {

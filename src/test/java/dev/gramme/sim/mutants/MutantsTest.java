@@ -26,6 +26,7 @@ class MutantsTest {
     private static final Map<Mutant, Long> LIKELY_SEEDS = Map.ofEntries(
             Map.entry(Mutant.DROPS_EQUAL_NOTICES, 2L),
             Map.entry(Mutant.TAKES_LATE_WRITES_FOR_FRESH, 2L),
+            Map.entry(Mutant.DROPS_GETS_AFTER_PAUSE, 2L),
             Map.entry(Mutant.PURGES_WITHOUT_EVICTED_MEMBER, 2L),
             Map.entry(Mutant.READS_ALL_OWNERS_BUT_THE_EVICTED, 2L),
             Map.entry(Mutant.PLANS_WITH_AVERAGE_SIZES, 4L),

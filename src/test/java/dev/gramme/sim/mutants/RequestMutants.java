@@ -18,8 +18,11 @@ import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Mutants that change requests and answers. */
 final class RequestMutants {
@@ -38,6 +41,31 @@ final class RequestMutants {
                 all = all.join(put.seen());
                 return new PutCommand(put.key(), all, put.seenTime(), put.action(), put.options());
             });
+        }
+    }
+
+    /** A node drops the gets that have waited for the end of a pause. */
+    static final class DropsGetsAfterPause extends KnowsNodes {
+        private final Map<NodeId, Long> lastNanos = new HashMap<>();
+        private final Map<NodeId, Long> resumedNanos = new HashMap<>();
+
+        @Override
+        public Event event(NodeId self, Event event) {
+            long now = node(self).cluster().timeline().nowNanos();
+            if (lastNanos.put(self, now) instanceof Long last && now - last > 600 * Timeline.MILLI) {
+                resumedNanos.put(self, now);
+            }
+            return event instanceof DataEvent.Get && resumedNanos.getOrDefault(self, -1L) == now
+                    ? new DataEvent.Tick()
+                    : event;
+        }
+    }
+
+    /** A node drops gets while its own disk is slow, although the other replicas could answer. */
+    static final class DropsGetsAtSlowDisk extends KnowsNodes {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof DataEvent.Get && node(self).disk().lags() ? new DataEvent.Tick() : event;
         }
     }
 
