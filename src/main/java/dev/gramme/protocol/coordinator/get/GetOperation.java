@@ -289,7 +289,9 @@ public final class GetOperation extends Operation {
             return context.ownDisk().isHung() && schedule.isFallbackTime(event.nanos());
         }
         if (!replicas.isNextOwner(event)) {
-            return replicas.findsFallback(silent, event);
+            // All candidates may seem just as slow because a link has lost their requests, and works again. Don't fail
+            // without having asked them.
+            return replicas.findsFallback(silent, event) || schedule.isHalfOver(event.nanos());
         }
         long underLoadMillis = Math.min(
                 context.hedging().usual(RequestKind.READ).underLoadMillis(event.nanos()),

@@ -23,6 +23,9 @@ final class GetSchedule {
     /** From this time on, the get asks another owner even if the budget for hedges is used up. */
     private final long lateNanos;
 
+    /** From this time on, the get also asks fallbacks that are just as slow as the silent replica. */
+    private final long halfOverNanos;
+
     /** Until this time the get waits for owners, even if it has R answers. */
     private long ownersNanos;
 
@@ -39,6 +42,7 @@ final class GetSchedule {
         // Both times leave enough of the deadline for the further replica to answer.
         this.lateNanos = nowNanos + Math.min(nearNanos, deadlineNanos - nowNanos) / 4;
         this.fallbackNanos = nowNanos + Math.min(repeatGapNanos, (deadlineNanos - nowNanos) / 2);
+        this.halfOverNanos = nowNanos + (deadlineNanos - nowNanos) / 2;
         this.ownersNanos = fallbackNanos;
     }
 
@@ -73,6 +77,10 @@ final class GetSchedule {
 
     boolean isHedgeDue(long nowNanos) {
         return nowNanos >= hedgeNanos;
+    }
+
+    boolean isHalfOver(long nowNanos) {
+        return nowNanos >= halfOverNanos;
     }
 
     boolean isLate(long nowNanos) {

@@ -79,6 +79,20 @@ class PutsAfterCrashTest {
         assertThat(cluster.gets.values()).hasSize(100).hasOnlyElementsOfType(GetOutcome.Read.class);
     }
 
+    @Test
+    void a_get_does_not_fail_without_asking_the_fallbacks_that_have_lost_earlier_requests() {
+        NodeId asked = owners.getFirst();
+        cluster.lost = flight -> true;
+        for (int i = 0; i < 10; i++) {
+            cluster.send(asked, new GetCommand(KEY, RequestOptions.DEFAULT.withTimeoutMillis(5_000)));
+        }
+        cluster.pass(1_300);
+        cluster.lost = flight -> owners.subList(1, 3).contains(flight.to());
+
+        assertThat(cluster.get(asked, KEY, RequestOptions.DEFAULT.withTimeoutMillis(1_000)))
+                .isInstanceOf(GetOutcome.Read.class);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
     void a_strong_read_with_a_short_deadline_gives_up_on_a_silent_owner_in_time(int silent) {
