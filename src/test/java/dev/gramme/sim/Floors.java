@@ -23,29 +23,30 @@ final class Floors {
     /** In percent. A campaign of at least {@link #MIN_SEEDS} prints a new table. */
     static final Floors RECORDED = new Floors("""
             94 AcknowledgedWritesSurvive
-            92 BatchesAreStoredWhole
-            95 ChangesStay
+            95 BatchesAreStoredWhole
+            93 ChangesStay
             96 CountersAreExact
             96 DeletedValuesStayDeleted
             0 DocumentsExpireWhole
             95 ListsKeepAppends
-            67 MajoritiesAreServed
+            65 MajoritiesAreServed
             76 ReachableQuorumsSucceed
-            0 RepeatsChangeNothing
-            90 SloppyReadsSeeOwners
-            96 StreamsShowEveryChange
-            94 StrictListingsHideDeletes
+            56 RepeatsChangeNothing
+            89 SloppyReadsSeeOwners
+            95 StrictListingsHideDeletes
             96 StrictListingsSeeWrites
             95 StrictReadsSeeWrites
             96 StrongKeysAreLinearizable
             83 StrongPages
-            39 TimeFollowsMajority
-            94 TransactionsAreSerializable
+            33 TimeFollowsMajority
+            93 TransactionsAreSerializable
             95 WritersSeeTheirWrites
-            70 plain requests in large seeds
-            70 plain requests in small seeds
-            50 strong requests in large seeds
-            50 strong requests in small seeds
+            70 plain requests
+            47 plain requests in large seeds
+            68 plain requests in small seeds
+            50 strong requests
+            35 strong requests in large seeds
+            40 strong requests in small seeds
             """);
 
     private final Map<String, Integer> percents;

@@ -191,7 +191,8 @@ enum Mutant {
             "network splits and isolated nodes", StrictReadsSeeWrites.class, RequestMutants.ReadsOneReplica::new),
     USES_NO_FALLBACKS("crashes", ReachableQuorumsSucceed.class, RequestMutants.UsesNoFallbacks::new),
     DROPS_GETS_AFTER_PAUSE("paused processes", ReachableQuorumsSucceed.class, RequestMutants.DropsGetsAfterPause::new),
-    DROPS_GETS_AT_SLOW_DISK("crashes + SLOW_DISK", ReachableQuorumsSucceed.class, RequestMutants.DropsGetsAtSlowDisk::new),
+    DROPS_GETS_AT_SLOW_DISK(
+            "crashes + SLOW_DISK", ReachableQuorumsSucceed.class, RequestMutants.DropsGetsAtSlowDisk::new),
     AWAITS_VERDICT_ON_SUSPECTS(
             "crashes + CLEAN_RESTART", ReachableQuorumsSucceed.class, MemberMutants.AwaitsVerdictOnSuspects::new),
     REPLACES_NO_SILENT_REPLICA("crashes", ReachableQuorumsSucceed.class, MemberMutants.ReplacesNoSilentReplica::new),
