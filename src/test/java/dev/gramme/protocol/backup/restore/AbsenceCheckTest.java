@@ -78,6 +78,20 @@ class AbsenceCheckTest {
         assertThat(MiniCluster.texts(cluster.held(owners.getFirst(), key))).containsExactly("new");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void one_owner_that_lacks_a_write_with_a_reused_dot_does_not_speak_for_the_others(int lacking) {
+        NodeId holder = owners.get((lacking + 1) % owners.size());
+        cluster.lost =
+                flight -> flight.to().equals(owners.get(lacking)) && flight.message() instanceof Message.ReplicaPut;
+        cluster.put(holder, key, CausalContext.EMPTY, "new");
+        Dot reused = cluster.held(holder, key).siblings().getFirst().dot();
+
+        restore(cluster.nonOwner(key), List.of(backedUp(key, new Dot(reused.actor(), reused.counter() + 5))));
+
+        assertThat(MiniCluster.texts(cluster.held(holder, key))).containsExactly("new");
+    }
+
     @Test
     void a_write_that_arrives_after_the_answers_is_kept() {
         long request = cluster.restore(owners.getFirst(), List.of(backedUp(key, new Dot(7, 1))));
