@@ -308,6 +308,15 @@ class VersionSetTest {
         assertThat(remembered.find(Bytes.utf8("late"))).isNotNull();
     }
 
+    @Test
+    void a_merge_keeps_the_knowledge_that_a_single_later_version_was_replaced() {
+        Version replaced = version(B, 5);
+        VersionSet knowing = new VersionSet(first.context().withDot(replaced.dot()), first.siblings());
+        VersionSet stale = new VersionSet(CausalContext.EMPTY.withDot(replaced.dot()), List.of(replaced));
+
+        assertThat(dots(first.merge(knowing).merge(stale))).containsExactly(new Dot(A, 1));
+    }
+
     private static Version withKey(Version version) {
         return withKey(version, "key");
     }

@@ -136,6 +136,20 @@ class ManualEvictionTest extends EvictionFixture {
         assertThat(topology().membersAndEvicted()).contains(node(6)).doesNotContain(node(5));
     }
 
+    /** Otherwise purges would resume, and the evicted member would quarantine the writes that only it holds. */
+    @Test
+    void the_replacement_of_another_member_does_not_end_the_eviction() {
+        evict();
+        kill(4);
+        cluster.startToJoin(6, StoredAccessKeys.NONE.table());
+        run(3);
+        ask(new ClusterCommand.Stage(Kind.REPLACE, node(4), 0, node(6)));
+        commit();
+
+        assertThat(topology().settled().members()).containsKey(node(6));
+        assertThat(topology().settled().evicted()).isEqualTo(node(5));
+    }
+
     @Test
     void a_staged_eviction_leaves_no_trace_in_the_format_once_it_is_cancelled() {
         stage(Kind.EVICT, 5);

@@ -261,4 +261,27 @@ class FenceDiscoveryTest {
         node.pass(10);
         assertTrue(node.purge.knowsFences());
     }
+
+    @Test
+    void a_joining_node_does_not_quarantine_its_states_unless_an_owner_has_purged_something() {
+        store.holds = true;
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+
+        List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.NONE));
+        node.pass(20);
+
+        assertThat(store.records).isEmpty();
+    }
+
+    @Test
+    void a_first_promise_holds_so_that_its_purge_does_not_count_as_missed() {
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+        node.ownerAnswers(A, PurgeFence.of(9), PurgeFence.NONE);
+        node.lastWriteFinished(true);
+
+        node.fences.observe(P, PurgeFence.NONE, PurgeFence.of(9));
+
+        assertEquals(0, node.fences.missedPurges());
+        assertEquals(PurgeFence.of(9), node.fences.promisedFence(P));
+    }
 }

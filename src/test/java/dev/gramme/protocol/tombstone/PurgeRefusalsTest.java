@@ -366,6 +366,20 @@ class PurgeRefusalsTest {
         assertThat(store.records.getLast()).contains(new Mutation.QuarantinePartition(P, FENCE));
     }
 
+    @Test
+    void a_missed_purge_is_not_forgotten_while_its_witnesses_are_down() {
+        store.holds = true;
+        member = start(OWNER);
+        member.down.addAll(FOUR_MEMBERS.owners(P).subList(0, 2));
+        member.hearsOfPurge(FENCE);
+        assertThat(store.records).isEmpty();
+
+        member.down.clear();
+        member.retry();
+
+        assertThat(store.records.getLast()).contains(new Mutation.QuarantinePartition(P, FENCE));
+    }
+
     private static Topology removalByForce() {
         List<RingMember> others = FOUR_MEMBERS.members().values().stream()
                 .filter(other -> !other.id().equals(OWNER))

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.RepairRequest;
 import java.util.List;
@@ -72,13 +73,16 @@ class DoubtfulReadsTest {
     @Test
     void a_strict_read_does_not_settle_for_owners_that_are_being_rebuilt() {
         for (NodeId owner : empty) {
-            five.disks.get(owner).losses.acceptLoss(partition);
-            five.disks.get(owner).losses.markIncomplete(partition);
+            IncompletePartitions losses = five.disks.get(owner).losses;
+            losses.setDamaged(partition, losses.lossOf(partition), false);
         }
         five.down(holder);
 
         GetOutcome outcome = five.get(empty.getFirst(), KEY, MiniCluster.options(2, 0, true, 100));
 
-        assertThat(outcome).isInstanceOf(GetOutcome.Failed.class);
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        GetOutcome.Failed.class,
+                        failed -> assertThat(failed.failure()).isEqualTo(Failure.UNAVAILABLE));
     }
 }
