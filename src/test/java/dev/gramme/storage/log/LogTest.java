@@ -271,6 +271,61 @@ class LogTest {
     }
 
     @Test
+    void a_finished_segment_that_has_lost_its_last_frames_is_reported() throws IOException {
+        LogWriter writer = writer(4096);
+        List<Long> ends = write(writer, 3, true);
+        Path first = onlySegment();
+        writer.prepareSegment();
+        writer.roll();
+        write(writer, 1, true);
+        Files.write(first, Arrays.copyOf(Files.readAllBytes(first), (int) (long) ends.get(1)));
+
+        assertThat(recover(new ArrayList<>()).damage())
+                .singleElement()
+                .asString()
+                .contains("frames 3 to 3");
+    }
+
+    @Test
+    void a_missing_last_segment_is_reported() throws IOException {
+        LogWriter writer = writer(4096);
+        write(writer, 1, true);
+        writer.prepareSegment();
+        writer.roll();
+        write(writer, 1, true);
+        Files.delete(files(log, ".log").getLast());
+
+        assertThat(recover(new ArrayList<>()).damage())
+                .singleElement()
+                .asString()
+                .contains("2 to 2, are missing");
+    }
+
+    /** Otherwise a power failure could take back a write that the node has served since its start. */
+    @Test
+    void recovery_fsyncs_the_writes_that_it_replays() throws IOException {
+        write(writer(4096), 2, false);
+        int before = recoveryDisk.fsynced;
+
+        assertEquals(2, recover(new ArrayList<>()).mutations());
+
+        assertThat(recoveryDisk.fsynced).isGreaterThan(before);
+    }
+
+    @Test
+    void frames_that_were_cut_off_after_a_hole_neither_return_nor_count_as_damage_later() throws IOException {
+        List<Long> ends = write(writer(1 << 20), 10, false);
+        byte[] bytes = Files.readAllBytes(onlySegment());
+        Arrays.fill(bytes, (int) (long) ends.get(3), (int) (long) ends.get(4), (byte) 0);
+        Files.write(onlySegment(), bytes);
+        write(writer(1 << 20), 1, true);
+
+        List<Mutation> found = new ArrayList<>();
+        assertThat(recover(found).damage()).isEmpty();
+        assertEquals(List.of(mutation(0), mutation(1), mutation(2), mutation(3), mutation(0)), found);
+    }
+
+    @Test
     void a_segment_that_was_created_ahead_needs_one_fsync_for_its_first_frame() throws IOException {
         CountingDisk disk = new CountingDisk();
         LogWriter writer = writer(1 << 20, disk);
