@@ -18,6 +18,7 @@ import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.directory.SavedRing;
 import dev.gramme.storage.directory.SmallFile;
 import dev.gramme.storage.file.BackgroundReads;
+import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.log.FsyncTimes;
 import dev.gramme.storage.log.LogEntry;
@@ -97,9 +98,8 @@ public final class NodeStorage implements AutoCloseable {
         // removed that since, and then the whole state is logged. Checked first, because applying the entry replaces
         // the base.
         if (logEntry.hasDeltas()) {
-            engine.checkpointer.deltasLogged(logEntry.states().stream()
-                    .mapToLong(state -> state.bytes().length)
-                    .sum());
+            engine.checkpointer.deltasLogged(
+                    logEntry.states().stream().mapToLong(MemtableEntry::size).sum());
             logEntry = applier.hasBases(logEntry) ? logEntry : logEntry.whole();
         }
         // From here on every outcome must go to this callback, not to done: it also confirms or undoes drops.

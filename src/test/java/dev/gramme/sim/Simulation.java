@@ -6,6 +6,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.report.MetricEvent;
+import dev.gramme.sim.backups.RestoresFinish;
 import dev.gramme.sim.changes.EmptiedBucket;
 import dev.gramme.sim.changes.MissedBuckets;
 import dev.gramme.sim.changes.MissedBucketsKeepPromises;
@@ -24,6 +25,7 @@ import dev.gramme.sim.cluster.RareCase;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.cluster.Tampering;
+import dev.gramme.sim.disk.RealEngineKeepsWrites;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.faults.Fault;
@@ -170,13 +172,13 @@ public final class Simulation {
         cluster.statefulSet().ifPresent(set -> report(PodsFollowTheirSize.class, set.settleAndCheck()));
         advance(SETTLE_NANOS);
         traffic.finish();
-        cluster.reachableQuorums().workloadEnded();
         cluster.backups().finish();
         advance(DRAIN_NANOS);
         if (cluster.scenario().has(Fault.DEAD_MEMBER)) {
             report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).awaitSurvivors());
         }
         faultInjector.ringChanges().awaitRemovals();
+        report(RestoresFinish.class, faultInjector.restores().await());
         traffic.awaitBackgroundWork();
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());
         streamed.forEach(bucket -> report(StreamsShowEveryChange.class, bucket.check()));
@@ -193,6 +195,9 @@ public final class Simulation {
             passIdleDay(traffic);
         }
         check(new FinalReads(cluster).read());
+        if (cluster.scenario().has(Feature.REAL_STORAGE)) {
+            report(RealEngineKeepsWrites.class, RealEngineKeepsWrites.check(cluster));
+        }
     }
 
     /** The upkeep of a day must leave the data as it was. */

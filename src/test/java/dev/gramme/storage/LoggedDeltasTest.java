@@ -17,6 +17,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
@@ -26,15 +27,18 @@ import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.log.LogEntry;
 import dev.gramme.storage.log.PersistCallback.Outcome;
 import dev.gramme.storage.partition.files.PartitionQuarantine;
+import dev.gramme.testing.Allocations;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -186,6 +190,24 @@ class LoggedDeltasTest {
     }
 
     @Test
+    void a_purge_from_before_the_write_does_not_excuse_a_missing_key() {
+        PurgeFence earlier = PurgeFence.NONE.next(WRITE_MILLIS - 60_000, 0);
+        Fixture.persistNow(
+                storage, new Mutation.Purge(PARTITION, earlier, List.of(new KeyDigest(KEY, StateDigest.of(state(1))))));
+        storage.checkpoint();
+        logOnly(vote(3));
+        recovers(VersionSet.EMPTY, PARTITION);
+    }
+
+    @Test
+    void other_changes_of_the_partition_do_not_hide_a_missing_base() {
+        logOnly(vote(3));
+        logOnly(new Mutation.DropPendingUpdate(PARTITION, KEY));
+        logOnly(Fixture.set(PARTITION + Fixture.PARTITIONS, Fixture.state(2, "other")));
+        recovers(state(1), PARTITION);
+    }
+
+    @Test
     void a_delta_without_its_base_makes_the_partition_incomplete() {
         logOnly(vote(3));
         recovers(state(1), PARTITION);
@@ -291,5 +313,14 @@ class LoggedDeltasTest {
         String value = new String(first.array(), StandardCharsets.ISO_8859_1);
         String content = Files.readString(file, StandardCharsets.ISO_8859_1);
         Files.writeString(file, content.replace(value, "x" + value.substring(1)), StandardCharsets.ISO_8859_1);
+    }
+
+    @Test
+    void logging_a_delta_does_not_copy_its_state() {
+        Iterator<Mutation> votes =
+                IntStream.range(2, 12).mapToObj(this::vote).toList().iterator();
+
+        assertThat(Allocations.leastBytesOf(() -> Fixture.persistNow(storage, votes.next())))
+                .isLessThan(StateCodec.sizeHint(state(1)) / 2);
     }
 }

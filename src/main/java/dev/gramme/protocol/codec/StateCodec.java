@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.encoding.Slices;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -15,6 +16,7 @@ import dev.gramme.model.version.ResentWrites;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -49,6 +51,10 @@ import org.jspecify.annotations.Nullable;
 public final class StateCodec {
     /** Index, counter, time, flags and four empty parts. */
     private static final int MIN_SIBLING_BYTES = 15;
+    /** An actor and its counter. */
+    private static final int MAX_VECTOR_ENTRY_BYTES = 18;
+    /** Before the first value, apart from the entries of the vector. */
+    private static final int MAX_HEAD_BYTES = 64;
     /** Hash, time, index, counter. */
     private static final int MIN_REPLACED_BYTES = 18;
     /** Two empty texts. */
@@ -148,7 +154,7 @@ public final class StateCodec {
     /** Estimates how many bytes a sibling with this content takes. */
     public static int sizeHint(Content content) {
         int size = 64 + content.value().size() + content.idempotencyKey().size();
-        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+        for (Map.Entry<String, String> entry : content.metadataEntries()) {
             size += 64 + entry.getKey().length() + entry.getValue().length();
         }
         return size;
@@ -199,20 +205,52 @@ public final class StateCodec {
         }
     }
 
+    /**
+     * Reads a state that is in pieces. It finds the first sibling's value, which is most of a large state, and joins
+     * that apart from the rest, so that it is copied only once.
+     */
+    static VersionSet read(Slices bytes) {
+        int actors = new ByteReader(bytes.copy(0, MAX_HEAD_BYTES)).count("actors", bytes.size() / Long.BYTES);
+        ByteReader head = new ByteReader(bytes.copy(0, MAX_HEAD_BYTES + MAX_VECTOR_ENTRY_BYTES * actors));
+        CausalContext context = ContextCodec.readContext(head);
+        if (head.varint("siblings") == 0) {
+            return read(new ByteReader(bytes.toBytes()));
+        }
+        readDot(head, context, "a sibling");
+        head.int64("the time of a sibling");
+        if ((head.u8("the flags of a version") & EXPIRES) != 0) {
+            head.int64("the time of expiry");
+        }
+        Bytes before = bytes.copy(0, head.position());
+        int length = head.count("bytes of value", bytes.size());
+        int end = head.position() + length;
+        if (end > bytes.size()) {
+            throw head.malformed("a value that is cut short");
+        }
+        Bytes others = bytes.rangeBehind(before, end, bytes.size()).toBytes();
+        return read(new ByteReader(others), bytes.copy(head.position(), end));
+    }
+
     public static VersionSet read(ByteReader in) {
+        return read(in, null);
+    }
+
+    /** @param firstValue that of the first sibling, if the input lacks it and its length */
+    private static VersionSet read(ByteReader in, @Nullable Bytes firstValue) {
         CausalContext context = ContextCodec.readContext(in);
         int size = in.items("siblings", MIN_SIBLING_BYTES);
-        List<Version> siblings = new ArrayList<>(size);
+        Version[] siblings = new Version[size];
         for (int i = 0; i < size; i++) {
             Dot dot = readDot(in, context, "a sibling");
-            if (i > 0 && siblings.get(i - 1).dot().compareTo(dot) >= 0) {
+            if (i > 0 && siblings[i - 1].dot().compareTo(dot) >= 0) {
                 throw in.malformed("siblings out of order");
             }
             long time = in.int64("the time of a sibling");
             int flags = readFlags(in, TOMBSTONE | CONTIGUOUS | EXPIRES);
-            siblings.add(new Version(dot, time, readContent(in, flags), (flags & CONTIGUOUS) != 0));
+            Content content = readContent(in, flags, i == 0 ? firstValue : null);
+            siblings[i] = new Version(dot, time, content, (flags & CONTIGUOUS) != 0);
         }
-        Register register = readRegister(in, siblings);
+        Register register = readRegister(in, size);
         ResentWrites resent = readResent(in, context);
         // The next byte is the number of replaced writes, or else a marker, higher than that number can be, which
         // announces an optional part before them.
@@ -226,7 +264,7 @@ public final class StateCodec {
                 ? ContextCodec.readRanges(in, context)
                 : formatSeven ? ContextCodec.readDots(in, context) : context;
         ReplacedWrites replaced = readReplaced(in, context, formatSeven).withResent(resent);
-        VersionSet state = new VersionSet(seen, siblings, replaced, register);
+        VersionSet state = new VersionSet(seen, List.of(siblings), replaced, register);
         // Each state has only one valid encoding.
         if (formatSeven && !needsFormatSeven(state) || hasRanges && !seen.hasLongRanges()) {
             throw in.malformed("a state marked as a later format than it needs");
@@ -234,11 +272,11 @@ public final class StateCodec {
         return seen.isEmpty() ? VersionSet.EMPTY : state;
     }
 
-    private static @Nullable Register readRegister(ByteReader in, List<Version> siblings) {
+    private static @Nullable Register readRegister(ByteReader in, int siblings) {
         if (in.peek("replaced writes") != REGISTER_MARKER) {
             return null;
         }
-        if (siblings.isEmpty()) {
+        if (siblings == 0) {
             throw in.malformed("a register without a version");
         }
         in.u8("the marker of a register");
@@ -328,14 +366,14 @@ public final class StateCodec {
         out.bytes(content.value());
         out.text(content.contentType());
         out.count(content.metadata().size());
-        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+        for (Map.Entry<String, String> entry : content.metadataEntries()) {
             out.text(entry.getKey()).text(entry.getValue());
         }
         out.bytes(content.idempotencyKey());
     }
 
     public static Content readContent(ByteReader in) {
-        return readContent(in, readFlags(in, TOMBSTONE | EXPIRES));
+        return readContent(in, readFlags(in, TOMBSTONE | EXPIRES), null);
     }
 
     private static int readFlags(ByteReader in, int known) {
@@ -346,20 +384,20 @@ public final class StateCodec {
         return flags;
     }
 
-    private static Content readContent(ByteReader in, int flags) {
+    private static Content readContent(ByteReader in, int flags, @Nullable Bytes givenValue) {
         boolean tombstone = (flags & TOMBSTONE) != 0;
         boolean hasExpiry = (flags & EXPIRES) != 0;
         long expiresMillis = hasExpiry ? in.int64("the time of expiry") : 0;
         if (hasExpiry && (tombstone || expiresMillis <= 0)) {
             throw in.malformed(tombstone ? "a tombstone that expires" : "a value that expires at " + expiresMillis);
         }
-        Bytes value = in.bytes("value");
+        Bytes value = givenValue != null ? givenValue : in.bytes("value");
         String contentType = in.text("content type");
         if (tombstone && !value.isEmpty() && contentType.isEmpty()) {
             throw in.malformed("a tombstone with a value");
         }
         int size = in.items("metadata entries", MIN_METADATA_BYTES);
-        SortedMap<String, String> metadata = new TreeMap<>();
+        SortedMap<String, String> metadata = size == 0 ? Collections.emptySortedMap() : new TreeMap<>();
         for (int i = 0; i < size; i++) {
             String name = in.text("metadata name");
             if (!metadata.isEmpty() && metadata.lastKey().compareTo(name) >= 0) {

@@ -31,8 +31,8 @@ import java.util.stream.IntStream;
  *   <li>The log begins a new segment.
  *   <li>The memtables of some partitions, or of all, are written to their files, and each file is fsynced; then the
  *       hints.
- *   <li>The {@linkplain CheckpointFile checkpoint file} names the valid version of each file, and which segments some
- *       file still needs.
+ *   <li>The log is fsynced. Then the {@linkplain CheckpointFile checkpoint file} names the valid version of each
+ *       file, and which segments some file still needs.
  *   <li>The older segments are deleted.
  * </ol>
  *
@@ -89,7 +89,7 @@ final class Checkpoint {
         this.pace = pace;
         this.space = space;
         this.damagedSegments = damagedSegments;
-        this.checkpointFile = new CheckpointFileWriter(stores, checkpointed, writer);
+        this.checkpointFile = new CheckpointFileWriter(stores, checkpointed, writer, log);
     }
 
     boolean hasCheckpointFile() {

@@ -79,6 +79,12 @@ public final class CommitLog implements AutoCloseable {
     /** Since when entries have been waiting without any of them being written; 0 if none waits. */
     private volatile long stalledSinceNanos;
 
+    /** Counts of records since the start: those queued, those that {@link #fsync} awaits, and those it has got. */
+    private long appendedEntries;
+
+    private long awaitedEntries;
+    private long fsyncedEntries;
+
     private boolean rollRequested;
     private boolean closing;
     /** The status that was last reported through {@link #onStatusChange}. */
@@ -141,6 +147,7 @@ public final class CommitLog implements AutoCloseable {
             queue.add(new Entry(
                     encoded, mutations.size(), bytes, Mutation.mustBeFsynced(mutations), freesSpace, bases, done));
             refusedBases.queued(bases);
+            appendedEntries++;
             queuedMutations += mutations.size();
             queuedBytes += bytes;
             if (stalledSinceNanos == 0) {
@@ -210,6 +217,41 @@ public final class CommitLog implements AutoCloseable {
         return writer.segment();
     }
 
+    /** Waits until each record that was queued before is fsynced or refused, even if the log should pause. */
+    public void fsync() throws InterruptedException {
+        synchronized (lock) {
+            long awaited = appendedEntries;
+            awaitedEntries = awaited;
+            lock.notifyAll();
+            while (fsyncedEntries < awaited && thread.isAlive()) {
+                lock.wait(100);
+            }
+        }
+    }
+
+    /** Serves {@link #fsync} as soon as the awaited entries have left the queue. */
+    private void fsyncIfAwaited() {
+        long written;
+        synchronized (lock) {
+            written = appendedEntries - queue.size();
+            if (!isFsyncAwaited() || written < awaitedEntries) {
+                return;
+            }
+        }
+        if (writer.hasUnsynced()) {
+            writer.fsync();
+            reportStatus();
+        }
+        synchronized (lock) {
+            fsyncedEntries = written;
+            lock.notifyAll();
+        }
+    }
+
+    private boolean isFsyncAwaited() {
+        return fsyncedEntries < awaitedEntries;
+    }
+
     private void run() {
         try {
             while (true) {
@@ -242,6 +284,7 @@ public final class CommitLog implements AutoCloseable {
     /** Waits for a group to write. Returns null when the log is closing and the queue is empty. */
     private @Nullable List<Entry> take() throws InterruptedException {
         while (true) {
+            fsyncIfAwaited();
             boolean roll;
             LogPause waitedFor;
             long beganNanos = System.nanoTime();
@@ -280,7 +323,7 @@ public final class CommitLog implements AutoCloseable {
      * pause, so that their writers learn of the refusal at once.
      */
     private @Nullable LogPause pauseOfQueue() {
-        return queue.isEmpty() || closing || !writer.isWritable() ? null : pause.get();
+        return queue.isEmpty() || closing || isFsyncAwaited() || !writer.isWritable() ? null : pause.get();
     }
 
     /**
@@ -289,7 +332,7 @@ public final class CommitLog implements AutoCloseable {
      */
     private long waitMillis() {
         // Another thread has found the disk full or broken, and this one has yet to report that.
-        if (writer.isWritable() != wasWritable) {
+        if (writer.isWritable() != wasWritable || isFsyncAwaited()) {
             return -1;
         }
         if (!queue.isEmpty()) {

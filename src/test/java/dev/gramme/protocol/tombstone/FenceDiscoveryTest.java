@@ -57,6 +57,23 @@ class FenceDiscoveryTest {
         assertFalse(joiningNode.purge.knowsFences());
     }
 
+    @Test
+    void a_joining_node_drops_hints_from_before_a_purge_whatever_the_owners_know() {
+        store.promised = PurgeFence.of(5);
+        store.keepsHints = true;
+        PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
+        joiningNode.purge.tick(joiningNode.event());
+        for (NodeId owner : List.of(A, B, C)) {
+            joiningNode.ownerAnswers(owner, PurgeFence.of(5), PurgeFence.of(5));
+            joiningNode.knowledge.put(owner, PurgeReply.Knowledge.MISSED);
+        }
+
+        joiningNode.hearsOfPurge(PurgeFence.of(9));
+
+        assertEquals(
+                new Mutation.DropHint(P, KEY, B), store.logEntries.getLast().getFirst());
+    }
+
     /** An owner may use a higher fence than this node has promised, after a round that was given up. */
     @Test
     void a_joining_node_keeps_its_hints_if_no_owner_has_purged_anything_since_its_last_promise() {
@@ -244,5 +261,28 @@ class FenceDiscoveryTest {
         node.lastWriteFinished(true);
         node.pass(10);
         assertTrue(node.purge.knowsFences());
+    }
+
+    @Test
+    void a_joining_node_does_not_quarantine_its_states_unless_an_owner_has_purged_something() {
+        store.holds = true;
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+
+        List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.NONE));
+        node.pass(20);
+
+        assertThat(store.logEntries).isEmpty();
+    }
+
+    @Test
+    void a_first_promise_holds_so_that_its_purge_does_not_count_as_missed() {
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+        node.ownerAnswers(A, PurgeFence.of(9), PurgeFence.NONE);
+        node.lastWriteFinished(true);
+
+        node.fences.observe(P, PurgeFence.NONE, PurgeFence.of(9));
+
+        assertEquals(0, node.fences.missedPurges());
+        assertEquals(PurgeFence.of(9), node.fences.promisedFence(P));
     }
 }

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
@@ -34,12 +35,12 @@ final class Hindrances {
 
     private final SimCluster cluster;
     private final Recoveries recoveries;
-    private final PlainRequest request;
+    private final Demands request;
     private final NodeProcess asked;
     private final long beganNanos;
     private final SortedMap<NodeId, Set<Excuse>> byNode = new TreeMap<>();
 
-    Hindrances(SimCluster cluster, Recoveries recoveries, PlainRequest request, NodeProcess asked) {
+    Hindrances(SimCluster cluster, Recoveries recoveries, Demands request, NodeProcess asked) {
         this.cluster = cluster;
         this.recoveries = recoveries;
         this.request = request;
@@ -57,6 +58,10 @@ final class Hindrances {
 
     boolean mayBeSilent(NodeId node) {
         return byNode.containsKey(node) && !Collections.disjoint(of(node), SILENCING);
+    }
+
+    boolean isOutOfReach(NodeId node) {
+        return of(node).contains(Excuse.NODE_DOWN) || of(node).contains(Excuse.NODE_CUT_OFF);
     }
 
     /** Adds the present hindrances of these nodes, and returns those that have answered promptly so far. */
@@ -95,7 +100,7 @@ final class Hindrances {
         ClusterView view = node.process().view();
         if (!request.isPut() && view.topology().owns(node.id(), partition)) {
             addIf(
-                    disk.incompletePartitions().isIncomplete(partition)
+                    disk.incompletePartitions().statusOf(partition) != ReplicaStatus.OK
                             || (!view.isDiskChecked() && !recoveries.mustBeConfirmed(node.id())),
                     node,
                     Excuse.COPY_INCOMPLETE);
@@ -107,7 +112,7 @@ final class Hindrances {
         ClusterView view = node.process().view();
         addIf(!view.takesRequests(id) || !view.serves(asked.node()), node, Excuse.NOT_IN_RING);
         addIf(hasForgottenPurge(node), node, Excuse.NODE_RETURNING);
-        if (request.options().strict() && (request.isPut() || isAsked(node))) {
+        if (request.isStrict() && (request.isPut() || isAsked(node))) {
             boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
             addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
         }

@@ -3,19 +3,21 @@ package dev.gramme.sim.checks;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyCommand;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.availability.ActiveFaults;
 import dev.gramme.sim.availability.PlainRequest;
 import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.availability.WatchedRequest;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.Tally;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -35,7 +37,6 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
     private final Recoveries recoveries;
     private final Set<WatchedRequest> inFlight = new LinkedHashSet<>();
     private boolean hasBegun;
-    private boolean hasWorkloadEnded;
 
     public ReachableQuorumsSucceed(SimCluster cluster) {
         super(cluster.timeline());
@@ -49,9 +50,8 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         poll();
     }
 
-    /** Later requests meet a healed cluster. They are judged, but would flatter the shares in the tally. */
-    public void workloadEnded() {
-        hasWorkloadEnded = true;
+    public Recoveries recoveries() {
+        return recoveries;
     }
 
     private void poll() {
@@ -64,19 +64,24 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         if (hasBegun) {
             recoveries.observe();
             inFlight.forEach(WatchedRequest::observe);
+            cluster.strongMajorities().observe();
         }
     }
 
     /** Looks at a tiny queue at once, because it may be empty again a moment later. */
     public void queueFilled(NodeProcess process) {
         inFlight.forEach(request -> request.observeQueue(process));
+        cluster.strongMajorities().queueFilled(process);
     }
 
     private void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
         switch (message) {
             case Message.Requests bundle -> bundle.all().forEach(part -> sent(from, to, part, isTimely));
             case Message.Replies bundle -> bundle.all().forEach(part -> sent(from, to, part, isTimely));
-            default -> inFlight.forEach(request -> request.sent(from, to, message, isTimely));
+            default -> {
+                inFlight.forEach(request -> request.sent(from, to, message, isTimely));
+                cluster.strongMajorities().sent(from, to, message, isTimely);
+            }
         }
     }
 
@@ -86,31 +91,65 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         if (!hasBegun || Bucket.isStrong(key) || Bucket.isAboutIndexes(key)) {
             return answer;
         }
-        boolean isPut = command instanceof PutCommand;
-        recoveries.observe();
-        WatchedRequest request =
-                new WatchedRequest(cluster, recoveries, asked, new PlainRequest(command, cluster.partitionOf(key)));
-        inFlight.add(request);
-        boolean isOfWorkload = !hasWorkloadEnded;
-        Consumer<Object> end = outcome -> {
-            if (inFlight.remove(request)) {
-                if (outcome instanceof PutOutcome.Failed failed
-                        && failed.failure() == Failure.LATE_ATTEMPT
-                        && command.options().attempt() == null) {
-                    addFinding(request + "; it was no hedge, but got " + outcome);
-                }
-                Excuse excuse = judge(request, outcome);
-                if (isOfWorkload) {
-                    tally().requested(isPut, excuse);
-                }
-            }
-        };
-        long timeoutNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
-        cluster.timeline().after(timeoutNanos, () -> end.accept("no answer"));
+        Watch watch = new Watch(asked, command);
+        SimNode node = cluster.node(asked.node());
+        if (node.isPaused()) {
+            node.beforeResuming(watch::beginAgain);
+        }
         return outcome -> {
-            end.accept(outcome);
+            watch.end(outcome);
             answer.accept(outcome);
         };
+    }
+
+    /** One request in flight. */
+    private final class Watch {
+        private final NodeProcess asked;
+        private final KeyCommand command;
+        private final boolean isDuringFault = ActiveFaults.isAnyIn(cluster);
+        private WatchedRequest request;
+
+        Watch(NodeProcess asked, KeyCommand command) {
+            this.asked = asked;
+            this.command = command;
+            this.request = begin();
+        }
+
+        private WatchedRequest begin() {
+            recoveries.observe();
+            WatchedRequest begun = new WatchedRequest(
+                    cluster, recoveries, asked, new PlainRequest(command, cluster.partitionOf(command.key())));
+            inFlight.add(begun);
+            long patienceNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
+            cluster.timeline().after(patienceNanos, () -> end(begun, "no answer"));
+            return begun;
+        }
+
+        /** The request has waited for the end of a pause, and its deadline runs only from now. */
+        void beginAgain() {
+            if (inFlight.remove(request)) {
+                request = begin();
+            }
+        }
+
+        void end(Object outcome) {
+            end(request, outcome);
+        }
+
+        private void end(WatchedRequest ended, Object outcome) {
+            if (!inFlight.remove(ended)) {
+                return;
+            }
+            if (outcome instanceof PutOutcome.Failed failed
+                    && failed.failure() == Failure.LATE_ATTEMPT
+                    && command.options().attempt() == null) {
+                addFinding(ended + "; it was no hedge, but got " + outcome);
+            }
+            Excuse excuse = judge(ended, outcome);
+            if (isDuringFault) {
+                tally().requestedDuringFault(Tally.Requests.PLAIN, excuse);
+            }
+        }
     }
 
     private @Nullable Excuse judge(WatchedRequest request, Object outcome) {
@@ -119,7 +158,7 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         Excuse excuse =
                 outcome instanceof PutOutcome.Failed failed && failed.failure().isSameEverywhere()
                         ? Excuse.WRITE_REFUSED
-                        : request.excuse();
+                        : request.excuse(outcome);
         if (judges(excuse) && !(outcome instanceof PutOutcome.Written || outcome instanceof GetOutcome.Read)) {
             addFinding(request + "; it got " + outcome);
         }

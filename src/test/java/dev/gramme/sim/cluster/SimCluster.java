@@ -153,7 +153,7 @@ public final class SimCluster {
         this.history = new History(scenario.replicas(), scenario.maxUnsyncedNanos());
         Randomness shape = random.fork("shape");
         this.pool = new NodePool(this, shape);
-        history.losses().inspectDisksWith(id -> node(id).disk().holdings(partition -> true));
+        history.losses().inspectDisksWith(new InspectedDisks(this));
         this.backups = new BackupSchedule(this);
         this.sites = new SimSites(this);
         this.statefulSet = scenario.hasPods() ? new SimStatefulSet(this) : null;
@@ -642,8 +642,16 @@ public final class SimCluster {
     public void recordMutation(NodeId node, Mutation mutation, long nowNanos) {
         long aheadMillis = node(node).clock().aheadMillis();
         switch (mutation) {
-            case Mutation.SetState set -> recordStored(node, set.key(), set.state(), nowNanos, aheadMillis);
-            case Mutation.SetHint set -> recordStored(node, set.key(), set.state(), nowNanos, aheadMillis);
+            case Mutation.SetState set ->
+                recordStored(
+                        node,
+                        set.key(),
+                        node(node).disk().visible().state(set.key()),
+                        set.state(),
+                        nowNanos,
+                        aheadMillis);
+            case Mutation.SetHint set ->
+                recordStored(node, set.key(), VersionSet.EMPTY, set.state(), nowNanos, aheadMillis);
             case Mutation.DropHint ignored -> {}
             case Mutation.DropPartition drop -> readability.dropping(node, drop.partition());
             case Mutation.QuarantinePartition ignored -> {}
@@ -655,14 +663,15 @@ public final class SimCluster {
         }
     }
 
-    private void recordStored(NodeId node, Key key, VersionSet state, long nowNanos, long aheadMillis) {
+    private void recordStored(
+            NodeId node, Key key, VersionSet before, VersionSet state, long nowNanos, long aheadMillis) {
         if (state.register() == null
                 && !scenario.name().endsWith(COSTS)
                 && !Bucket.isStrong(key)
                 && !Bucket.isAboutIndexes(key)) {
             history.ledger()
                     .forgetting()
-                    .recordStored(node, key, state, limits.retryWindow(), nowNanos, this::hasOlderMembers);
+                    .recordStored(node, key, before, state, limits.retryWindow(), nowNanos, this::hasOlderMembers);
             if (!Bucket.hasDocuments(key)) {
                 history.ledger().recordStored(node, key, state, nowNanos, aheadMillis);
             }

@@ -21,7 +21,9 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One node's disk: a commit log. An entry is visible as soon as it is appended. It is durable when an fsync has ended
@@ -72,6 +74,7 @@ public final class SimDisk {
     private int bootId;
     private long bytesPerSecond;
     private long writtenBytes;
+    private @Nullable StoreRecording recording;
 
     /**
      * @param intervalNanos time between fsyncs at durability {@code interval}; 0 at {@code sync}
@@ -89,6 +92,20 @@ public final class SimDisk {
         this.intervalNanos = intervalNanos;
         this.acknowledgesBeforeFsync = acknowledgesBeforeFsync;
         this.dataLossListener = dataLossListener;
+    }
+
+    public void beginRecording() {
+        recording = new StoreRecording(visible);
+    }
+
+    public Optional<StoreRecording> recording() {
+        return Optional.ofNullable(recording);
+    }
+
+    private void changedWithoutLog() {
+        if (recording != null) {
+            recording.replaced(visible);
+        }
     }
 
     public QuickEvents quickEvents() {
@@ -113,6 +130,22 @@ public final class SimDisk {
         return new Holdings(contexts);
     }
 
+    /**
+     * Returns the keys that {@link #rollBack} changes, and their writes.
+     *
+     * @param purged the writes of a key whose tombstones were purged, which a snapshot may bring back
+     */
+    public Holdings undoneByRollback(Function<Key, CausalContext> purged) {
+        Map<Key, CausalContext> kept = new HashMap<>();
+        snapshot.addContexts(partition -> true, kept);
+        Map<Key, CausalContext> held = new HashMap<>();
+        kept.keySet().forEach(key -> held.put(key, purged.apply(key)));
+        durable.addContexts(partition -> true, held);
+        visible.addContexts(partition -> true, held);
+        held.keySet().removeIf(key -> durable.hasSame(key, snapshot) && visible.hasSame(key, snapshot));
+        return new Holdings(held, kept);
+    }
+
     /** Returns how often the partition has changed by other means than writes and purges of keys. */
     public int generation(int partition) {
         return generations.getOrDefault(partition, 0);
@@ -135,6 +168,7 @@ public final class SimDisk {
         nextGeneration(set.partition());
         durable.apply(set);
         visible.apply(set);
+        changedWithoutLog();
     }
 
     /** Returns whether there is room for a file transfer, and no replay of the log could drop it. */
@@ -165,6 +199,7 @@ public final class SimDisk {
                 }
             }
         });
+        changedWithoutLog();
         return shown;
     }
 
@@ -180,6 +215,7 @@ public final class SimDisk {
                 .flatMap(appended -> appended.mutations().stream())
                 .filter(mutation -> mutation instanceof Mutation.SetState set && set.partition() == partition)
                 .forEach(visible::apply);
+        changedWithoutLog();
         dataLossListener.accept(before);
     }
 
@@ -304,6 +340,9 @@ public final class SimDisk {
         List<Mutation> nowVisible = full ? visibleOfRefused(mutations) : mutations;
         nowVisible.forEach(visible::apply);
         nowVisible.forEach(corruptStates::apply);
+        if (recording != null) {
+            recording.appended(nowVisible);
+        }
         for (Mutation mutation : nowVisible) {
             if (mutation instanceof Mutation.DropPartition || mutation instanceof Mutation.QuarantinePartition) {
                 nextGeneration(mutation.partition());
@@ -502,6 +541,7 @@ public final class SimDisk {
         breaksAtNextFsync = false;
         DiskContents before = visible;
         visible = durable.copy();
+        changedWithoutLog();
         dataLossListener.accept(before);
     }
 

@@ -1,7 +1,7 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.sim.backups.SimRestore;
+import dev.gramme.sim.backups.RestoresFinish;
 import dev.gramme.sim.clients.ReadsAfterReturn;
 import dev.gramme.sim.clients.SingleNodeWriter;
 import dev.gramme.sim.cluster.RareCase;
@@ -10,6 +10,7 @@ import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.network.NetworkConditions;
 import dev.gramme.sim.network.NetworkPartition;
 import dev.gramme.sim.scenario.Feature;
@@ -27,7 +28,6 @@ public final class FaultInjector {
     private static final long IMAGE_AGE_NANOS = 9 * Timeline.SECOND;
 
     private static final int GROWN_NODES = 5;
-    private static final int RESTORES_WHILE_PURGING = 4;
     private static final long LONG_ABSENCE_NANOS = 15 * Timeline.SECOND;
 
     private final SimCluster cluster;
@@ -37,6 +37,7 @@ public final class FaultInjector {
     private final RingChangeInjector ringChanges;
     private final SiteFaults sites;
     private final FileFaults files;
+    private final RestoresFinish restores;
     private final SortedSet<Fault> injected = new TreeSet<>();
     private boolean healed;
 
@@ -46,12 +47,17 @@ public final class FaultInjector {
         this.random = cluster.random().fork("chaos");
         this.faults = new TreeSet<>(cluster.scenario().faults());
         this.sites = new SiteFaults(cluster, () -> healed);
+        this.restores = new RestoresFinish(cluster, () -> healed);
         this.files = new FileFaults(cluster);
         this.ringChanges = new RingChangeInjector(cluster, () -> healed);
     }
 
     public RingChangeInjector ringChanges() {
         return ringChanges;
+    }
+
+    public RestoresFinish restores() {
+        return restores;
     }
 
     public SortedSet<Fault> injected() {
@@ -163,7 +169,7 @@ public final class FaultInjector {
 
         ringChanges.growTo(GROWN_NODES, dice);
         ringChanges.whenChanging(() -> timeline.after(dice.exponential(100 * Timeline.MILLI), () -> {
-            cluster.history().losses().recordLostVotes(key -> true, timeline.nowNanos());
+            cluster.history().losses().recordLostVotes(Holdings.UNKNOWN, timeline.nowNanos());
             applyFor(dice.exponential(Timeline.SECOND), founder::wipeDisk, founder::start);
         }));
     }
@@ -347,7 +353,7 @@ public final class FaultInjector {
             case BAD_SECTORS -> files.addBadSectors(node, dice);
 
             case FLIP_MEMORY_BITS -> BitFlips.flipMemoryBits(node, dice);
-            case RESTORE_BACKUP -> backUpAndRestore(dice, nanos);
+            case RESTORE_BACKUP -> restores.backUpAndRestore(dice, nanos);
             case LONG_ABSENCE -> {
                 cluster.reached(RareCase.LONG_ABSENCE);
                 applyFor(LONG_ABSENCE_NANOS, node::crash, node::start);
@@ -416,24 +422,6 @@ public final class FaultInjector {
                 nanos,
                 () -> nodes.forEach(n -> n.disk().slowdown(dice.between(5, 100))),
                 () -> nodes.forEach(n -> n.disk().slowdown(1)));
-    }
-
-    private void backUpAndRestore(Randomness dice, long nanos) {
-        SimRestore backup = new SimRestore(cluster, dice, () -> healed);
-        backup.backUp();
-        timeline.after(nanos + Timeline.SECOND, () -> restoreBackup(backup));
-        if (cluster.isPurging()) {
-            // Restores the backup several times, because the cluster purges the tombstones of that time one by one.
-            for (int i = 2; i <= RESTORES_WHILE_PURGING; i++) {
-                timeline.after(nanos + i * Timeline.SECOND, () -> restoreBackup(backup));
-            }
-        }
-    }
-
-    private void restoreBackup(SimRestore backup) {
-        if (!healed) {
-            backup.restore();
-        }
     }
 
     private void stallAndCrash(SimNode node, long stallNanos, long downNanos) {

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.sim.backups.RestoresFinish;
 import dev.gramme.sim.changes.MissedBucketsKeepPromises;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
@@ -17,8 +18,10 @@ import dev.gramme.sim.checks.ClustersStayApart;
 import dev.gramme.sim.checks.CompleteBackupsHaveEverything;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.IndexesEqualTheirValues;
+import dev.gramme.sim.checks.ItemUpdatesCountOnce;
 import dev.gramme.sim.checks.LocalWritesStayReadable;
 import dev.gramme.sim.checks.LossesHaveWitnesses;
+import dev.gramme.sim.checks.MajoritiesAreServed;
 import dev.gramme.sim.checks.NoLockIsLeft;
 import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
 import dev.gramme.sim.checks.ReachableQuorumsSucceed;
@@ -49,16 +52,19 @@ import dev.gramme.sim.checks.history.LaterWritesWin;
 import dev.gramme.sim.checks.history.ListingsAreComplete;
 import dev.gramme.sim.checks.history.ListsKeepAppends;
 import dev.gramme.sim.checks.history.RemovedElementsStayAway;
+import dev.gramme.sim.checks.history.RetriesKeepLaterWrites;
 import dev.gramme.sim.checks.history.SiblingsAreConcurrent;
 import dev.gramme.sim.checks.history.StrictListingsHideDeletes;
 import dev.gramme.sim.checks.history.StrictListingsSeeWrites;
 import dev.gramme.sim.checks.history.StrictReadsSeeWrites;
 import dev.gramme.sim.checks.history.StrongKeysAreLinearizable;
+import dev.gramme.sim.checks.history.ValidWritesAreAccepted;
 import dev.gramme.sim.checks.history.ValuesAreAsWritten;
 import dev.gramme.sim.checks.history.ValuesExpireOnTime;
 import dev.gramme.sim.checks.history.WritersSeeTheirWrites;
 import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.faults.pods.PodsFollowTheirSize;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.queries.PagesShowEachItemOnce;
 import dev.gramme.sim.scenario.Scenario;
 import dev.gramme.sim.tables.LocalIndexesAreConsistent;
@@ -184,6 +190,9 @@ enum Mutant {
     READS_ONE_REPLICA(
             "network splits and isolated nodes", StrictReadsSeeWrites.class, RequestMutants.ReadsOneReplica::new),
     USES_NO_FALLBACKS("crashes", ReachableQuorumsSucceed.class, RequestMutants.UsesNoFallbacks::new),
+    DROPS_GETS_AFTER_PAUSE("paused processes", ReachableQuorumsSucceed.class, RequestMutants.DropsGetsAfterPause::new),
+    DROPS_GETS_AT_SLOW_DISK(
+            "crashes + SLOW_DISK", ReachableQuorumsSucceed.class, RequestMutants.DropsGetsAtSlowDisk::new),
     AWAITS_VERDICT_ON_SUSPECTS(
             "crashes + CLEAN_RESTART", ReachableQuorumsSucceed.class, MemberMutants.AwaitsVerdictOnSuspects::new),
     REPLACES_NO_SILENT_REPLICA("crashes", ReachableQuorumsSucceed.class, MemberMutants.ReplacesNoSilentReplica::new),
@@ -291,8 +300,14 @@ enum Mutant {
             "foreign volumes", CompleteBackupsHaveEverything.class, BackupMutants.IgnoresClusterIds::new),
     BACKS_UP_ONE_CATALOGUE(
             "a member misses new buckets", CompleteBackupsHaveEverything.class, BackupMutants.TakesOneCatalogue::new),
+    TAKES_LATER_WRITES_FOR_LOSSES(
+            "a restored backup + FEW_CLIENTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            RestoresFinish.class,
+            RestoreMutants.TakesLaterWritesForLosses::new),
     RESTORES_AS_NEW_WRITES(
-            "a restored backup", DeletedValuesStayDeleted.class, RestoreMutants.RestoresAsNewWrites::new),
+            "a restored backup + FEW_CLIENTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            DeletedValuesStayDeleted.class,
+            RestoreMutants.RestoresAsNewWrites::new),
     LISTS_ONE_REPLICA(
             "listings despite isolated nodes", StrictListingsSeeWrites.class, ListingMutants.ListsOneReplica::new),
     LISTS_TOMBSTONES(
@@ -321,6 +336,12 @@ enum Mutant {
             ListingMutants.CutsListingsShort::new),
     IGNORES_RENEWALS(
             "requests without contexts despite crashes", ValuesExpireOnTime.class, ExpiryMutants.IgnoresRenewals::new),
+    REPLACES_RENEWED_VALUES(
+            "requests without contexts despite crashes",
+            AcknowledgedWritesSurvive.class,
+            ExpiryMutants.ReplacesRenewedValues::new),
+    RECOGNISES_ONLY_OWN_WRITES(
+            "a few busy keys", RetriesKeepLaterWrites.class, RepeatMutants.RecognisesOnlyOwnWrites::new),
     IGNORES_DATES_OF_HEDGES("crashes", HedgesKeepLaterWrites.class, RepeatMutants.IgnoresDatesOfHedges::new),
     FORGETS_DELETES_OF_MISSING_KEYS(
             "requests without contexts despite crashes",
@@ -342,6 +363,14 @@ enum Mutant {
     IGNORES_WHAT_PUTS_HAVE_SEEN(
             "documents", RemovedElementsStayAway.class, DocumentMutants.IgnoresWhatPutsHaveSeen::new),
     REPLACES_UNSEEN_CHANGES("documents", ChangesStay.class, DocumentMutants.ReplacesUnseenChanges::new),
+    DROPS_UNKNOWN_CONTEXTS(
+            "documents despite isolated nodes", CountersAreExact.class, DocumentMutants.DropsUnknownContexts::new),
+    REFUSES_STALE_CONTEXTS("documents", ValidWritesAreAccepted.class, DocumentMutants.RefusesStaleContexts::new),
+    REFUSES_UNEXPIRED_DOCUMENTS(
+            "the link between two sites is cut + CRASH_ALL + DOCUMENTS",
+            SitesWaitForNoOther.class,
+            DocumentMutants.RefusesUnexpiredDocuments::new),
+    ONLY_RENEWS_DOCUMENTS("documents", ChangesStay.class, DocumentMutants.OnlyRenews::new),
     ACKNOWLEDGES_DELTAS_WITHOUT_BASE(
             "documents despite isolated nodes",
             AcknowledgementsAreDurable.class,
@@ -356,6 +385,8 @@ enum Mutant {
             "strong keys at durability interval", VotesAreDurable.class, DiskMutants.AcknowledgesBeforeFsync::new),
     FORGETS_BALLOTS(
             "strong keys despite isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsBallots::new),
+    WAITS_FOR_SILENT_PROPOSER(
+            "strong keys despite isolated nodes", MajoritiesAreServed.class, StrongMutants.WaitsForSilentProposer::new),
     FORGETS_STRONG_REQUESTS(
             "strong keys despite crashes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsRequests::new),
     TAKES_LATE_WRITES_FOR_FRESH(
@@ -453,6 +484,38 @@ enum Mutant {
     RESUMES_ACTOR_AT_ONCE("an image restored twice", DotsAreUnique.class, RollbackMutants.ResumesActorAtOnce::new),
     TRUSTS_RESTARTED_WITNESSES(
             "all disks restored from snapshots", DotsAreUnique.class, RollbackMutants.TrustsRestartedWitnesses::new),
+    REBUILDS_NOTHING_AFTER_ROLLBACK(
+            "a snapshot with a late witness + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + STRICT_BUCKETS",
+            WritesStayReadable.class,
+            LossMutants.RebuildsNothingAfterRollback::new),
+    FORGETS_STRONG_KEYS_AFTER_ROLLBACK(
+            "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            StrongKeysAreLinearizable.class,
+            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.STRONG::equals, 6)),
+    FORGETS_WHAT_SNAPSHOTS_HAVE(
+            "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            AcknowledgedWritesSurvive.class,
+            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.SIBLINGS::equals, 0)),
+    FORGETS_ITEMS_AFTER_LOSS(
+            "items during crashes + WIPE_ONCE + FEW_CLIENTS + NO_BACKUPS",
+            ItemUpdatesCountOnce.class,
+            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.DOCUMENTS::equals, 0)),
+    RESTORES_NO_ENTRIES_AFTER_ROLLBACK(
+            "indexes + LATE_WITNESS + FEW_PARTITIONS + NO_BACKUPS",
+            IndexesEqualTheirValues.class,
+            LossMutants.RestoresNoEntries::new),
+    CONFIRMS_WHILE_REBUILDING(
+            "two replicas despite isolated nodes + WIPE_ONCE + LONG_ABSENCE + FEW_PARTITIONS + NO_BACKUPS",
+            OnlyOwnersDenyKeys.class,
+            LossMutants.ConfirmsWhileRebuilding::new),
+    REFUSES_PART_OF_BATCHES(
+            "read errors + RECORDS + FEW_CLIENTS + NO_BACKUPS",
+            BatchesAreStoredWhole.class,
+            LossMutants.RefusesPartOfBatches::new),
+    DENIES_LOST_KEYS(
+            "all owners of a partition are removed + RARE_TICKS + FEW_CLIENTS + NO_BACKUPS",
+            OnlyOwnersDenyKeys.class,
+            LossMutants.DeniesLostKeys::new),
     FOLLOWS_OWN_CLOCK("one clock is far off", TimeFollowsMajority.class, ClockMutants.FollowsOwnClock::new),
     TRUSTS_UNCHECKED_CLOCK("one clock is far off", TimeFollowsMajority.class, ClockMutants.TrustsUncheckedClock::new),
     COMPARES_CLOCKS_ONCE("all clocks step at once", TimeFollowsMajority.class, ClockMutants.ComparesClocksOnce::new),

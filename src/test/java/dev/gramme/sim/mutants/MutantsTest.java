@@ -26,9 +26,13 @@ class MutantsTest {
     private static final Map<Mutant, Long> LIKELY_SEEDS = Map.ofEntries(
             Map.entry(Mutant.DROPS_EQUAL_NOTICES, 2L),
             Map.entry(Mutant.TAKES_LATE_WRITES_FOR_FRESH, 2L),
+            Map.entry(Mutant.DROPS_GETS_AFTER_PAUSE, 2L),
             Map.entry(Mutant.PURGES_WITHOUT_EVICTED_MEMBER, 2L),
             Map.entry(Mutant.READS_ALL_OWNERS_BUT_THE_EVICTED, 2L),
             Map.entry(Mutant.PLANS_WITH_AVERAGE_SIZES, 4L),
+            Map.entry(Mutant.CONFIRMS_WHILE_REBUILDING, 4L),
+            Map.entry(Mutant.FORGETS_ITEMS_AFTER_LOSS, 2L),
+            Map.entry(Mutant.RESTORES_NO_ENTRIES_AFTER_ROLLBACK, 4L),
             Map.entry(Mutant.LISTS_ONE_REPLICA, 2L),
             Map.entry(Mutant.BACKS_UP_FOREIGN_VOLUMES, 2L),
             Map.entry(Mutant.IGNORES_OLDER_VERSIONS, 3L),
@@ -38,6 +42,7 @@ class MutantsTest {
             Map.entry(Mutant.TRUSTS_UNCHECKED_CLOCK, 2L),
             Map.entry(Mutant.BACKS_UP_A_MINORITY, 30L),
             Map.entry(Mutant.BACKS_UP_INCOMPLETE_COPIES, 37L),
+            Map.entry(Mutant.REPLACES_RENEWED_VALUES, 5L),
             Map.entry(Mutant.ADOPTS_LOCKS, 2L),
             Map.entry(Mutant.PAGES_ONLY_FORWARDS, 2L),
             Map.entry(Mutant.IGNORES_CHECKSUMS, 2L),
@@ -88,8 +93,7 @@ class MutantsTest {
             Map.entry(Mutant.OVERLOOKS_LOST_PAGES, 7L),
             Map.entry(Mutant.CLOSES_SHARDS_AT_ONCE, 15L),
             Map.entry(Mutant.TRIMS_BEFORE_PUBLISHING, 2L),
-            Map.entry(Mutant.NEVER_COMPLETE_AGAIN, 2L),
-            Map.entry(Mutant.RESTORES_AS_NEW_WRITES, 6L));
+            Map.entry(Mutant.NEVER_COMPLETE_AGAIN, 2L));
 
     @TestFactory
     Stream<DynamicTest> the_checker_notices_the_broken_rule() {

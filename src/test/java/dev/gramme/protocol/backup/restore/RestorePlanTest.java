@@ -27,6 +27,8 @@ import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** A restore finds the place for each record, or names what does not fit. */
@@ -69,8 +71,19 @@ class RestorePlanTest {
                 contents, new KnownBuckets(cluster, withValues::contains, unlistable), skipped, returnsDeleted);
     }
 
+    private RestorePlan planOf(String name, boolean isTable, @Nullable String newName) {
+        BackupContents contents = new BackupContents(manifest);
+        records.forEach(contents::add);
+        KnownBuckets target = new KnownBuckets(cluster, withValues::contains, unlistable);
+        return new RestorePlan(contents, target, new Selection(name, isTable, newName, 1_000), returnsDeleted);
+    }
+
     private List<String> destinations() {
-        return plan().route(records, 8).stream()
+        return destinations(plan());
+    }
+
+    private List<String> destinations(RestorePlan plan) {
+        return plan.route(records, 8).stream()
                 .map(record -> record.key().bucket())
                 .distinct()
                 .toList();
@@ -243,5 +256,164 @@ class RestorePlanTest {
         backUp(Key.of("b", "plain"), PLAIN);
 
         assertThat(plan().route(records, 8)).extracting(Message.KeyState::state).containsExactly(PLAIN, PLAIN);
+    }
+
+    @Test
+    void the_restore_of_one_bucket_or_table_brings_nothing_back_into_others() {
+        backUp(bucket("accounts", STRONG));
+        backUp(bucket("profiles", MERGE));
+        backUp(ORDERS);
+
+        assertThat(destinations(planOf("accounts", false, null))).containsExactly("accounts");
+        assertThat(destinations(planOf("orders", true, null))).containsExactly(ORDERS.bucket());
+    }
+
+    @Test
+    void a_copy_of_a_strong_bucket_leaves_the_original_alone_and_keeps_its_ballots() {
+        backUp(bucket("accounts", STRONG));
+
+        RestorePlan plan = planOf("accounts", false, "copy");
+
+        assertThat(plan.changes())
+                .singleElement()
+                .extracting("bucket", "policy")
+                .containsExactly("copy", STRONG);
+        assertThat(plan.route(records, 8)).containsExactly(new Message.KeyState(Key.of("copy", "k"), 0, AGREED));
+        assertThat(plan.hasStrongKeys()).isTrue();
+        assertThat(plan.movesKeys()).isTrue();
+    }
+
+    @Test
+    void a_copy_is_not_mixed_into_a_bucket_or_table_that_is_or_may_be_in_use() {
+        backUp(bucket("profiles", MERGE));
+        backUp(ORDERS);
+        cluster.addAll(List.of(bucket("configured", MERGE), table("present", 1, "id")));
+        withValues.add("written");
+        unlistable.add("unknown");
+
+        assertThat(planOf("profiles", false, "free").isNameTaken()).isFalse();
+        assertThat(planOf("profiles", false, "configured").isNameTaken()).isTrue();
+        assertThat(planOf("profiles", false, "configured").changes()).isEmpty();
+        assertThat(planOf("profiles", false, "written").isNameTaken()).isTrue();
+        assertThat(planOf("profiles", false, "unknown").differences())
+                .singleElement()
+                .asString()
+                .contains("can't be listed");
+        assertThat(planOf("orders", true, "free").isNameTaken()).isFalse();
+        assertThat(planOf("orders", true, "present").isNameTaken()).isTrue();
+    }
+
+    @Test
+    void the_restore_of_one_bucket_does_not_change_a_conflict_policy_that_its_values_rely_on() {
+        backUp(bucket("profiles", ConflictPolicy.LAST_WRITE_WINS));
+        cluster.add(bucket("profiles", MERGE));
+        withValues.add("profiles");
+
+        assertThat(planOf("profiles", false, null).differences())
+                .singleElement()
+                .asString()
+                .contains("conflict policy");
+    }
+
+    @Test
+    void the_restore_of_one_table_does_not_revive_it_after_a_delete_or_miss_it_under_the_wrong_flag() {
+        backUp(ORDERS);
+        assertThat(planOf("orders", false, null).differences())
+                .singleElement()
+                .asString()
+                .contains("Use --table");
+
+        cluster.addAll(List.of(ORDERS.with(TableDefinition.DELETED), table("orders", 2, "id")));
+        assertThat(destinations(planOf("orders", true, null))).isEmpty();
+        assertThat(planOf("orders", true, null).differences())
+                .singleElement()
+                .asString()
+                .contains("--as");
+    }
+
+    @Test
+    void the_states_of_a_strong_bucket_keep_their_ballots() {
+        backUp(bucket("accounts", STRONG));
+
+        assertThat(plan().route(records, 8)).isEqualTo(records);
+    }
+
+    @Test
+    void a_bucket_that_is_given_up_gets_no_states() {
+        backUp(bucket("accounts", STRONG));
+        RestorePlan plan = plan();
+
+        plan.leaveOut("accounts");
+
+        assertThat(destinations(plan)).isEmpty();
+    }
+
+    @Test
+    void items_do_not_go_into_a_later_table_if_the_cluster_does_not_tell_whether_they_were_deleted() {
+        backUp(ORDERS);
+        unlistable.add(ORDERS.bucket());
+        cluster.add(ORDERS);
+        assertThat(plan().differences()).isEmpty();
+
+        cluster.set(0, table("orders", 2, "id"));
+        assertThat(plan().differences()).singleElement().asString().contains("does not tell");
+    }
+
+    @Test
+    void items_do_not_go_into_the_bucket_of_a_deleted_table_where_nobody_could_read_them() {
+        backUp(ORDERS);
+        cluster.add(ORDERS.with(TableDefinition.DELETED));
+        returnsDeleted = true;
+
+        assertThat(destinations()).isEmpty();
+        assertThat(plan().notes()).singleElement().asString().contains("create the table");
+    }
+
+    @Test
+    void the_items_of_a_strong_table_keep_their_ballots() {
+        backUp(ORDERS);
+
+        assertThat(plan().route(records, 8)).isEqualTo(records);
+    }
+
+    @Test
+    void the_items_of_a_strong_table_do_not_go_into_an_always_writable_one() {
+        backUp(ORDERS);
+        cluster.add(table("orders", 2, "id")
+                .restoredAs(table("orders", 2, "id").bucket())
+                .policy(MERGE)
+                .table(Objects.requireNonNull(ORDERS.table()))
+                .build());
+
+        assertThat(plan().differences()).singleElement().asString().contains("strong with", "always writable with");
+    }
+
+    @Test
+    void a_copy_of_a_table_leaves_the_original_alone() {
+        backUp(ORDERS);
+        cluster.add(ORDERS);
+
+        RestorePlan plan = planOf("orders", true, "copy");
+
+        assertThat(destinations(plan))
+                .containsExactly(plan.changes().getFirst().bucket())
+                .doesNotContain(ORDERS.bucket());
+    }
+
+    @Test
+    void a_bucket_gets_sort_keys_before_it_gets_records_that_need_them() {
+        backUp(bucket("b", SIBLINGS).withRecords());
+        cluster.add(bucket("b", SIBLINGS));
+
+        assertThat(plan().changes()).singleElement().matches(BucketProperties::hasRecords);
+    }
+
+    @Test
+    void plain_tombstones_do_not_go_into_a_bucket_that_has_become_strong() {
+        backUp(Key.of("b", "k"), Register.alone(new Version(new Dot(1, 2), 2, Content.delete())));
+        cluster.add(bucket("b", STRONG));
+
+        assertThat(plan().differences()).isEmpty();
+        assertThat(destinations()).isEmpty();
     }
 }

@@ -6,8 +6,9 @@ import dev.gramme.model.item.ItemStep;
 import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.item.ItemWrite.Returned;
 import dev.gramme.model.item.ItemWrites;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -214,6 +216,10 @@ public final class ItemClient {
         boolean hasOlderOwners =
                 isUpgrading ? random.chance(0.5) : cluster.tampering().writesItemsWithReads();
         long askedNanos = timeline.nowNanos();
+        MajoritiesAreServed.Watch watch = Bucket.isStrong(call.key())
+                ? cluster.strongMajorities()
+                        .watch(process, call.key(), /* isWrite= */ true, (int) (TIMEOUT_NANOS / Timeline.MILLI))
+                : null;
         Returned returned = call.write().shown().returned();
         AwaitedResult awaited = new AwaitedResult(cluster);
         operation.sent();
@@ -227,31 +233,37 @@ public final class ItemClient {
                                     ? namesIn(ItemWrites.returnedBy(done))
                                     : null;
                     operation.answered(result, shown, timeline.nowNanos());
-                    if (Bucket.isStrong(call.key())) {
-                        judge(process.node(), call.key(), operation, answer, askedNanos);
+                    if (watch != null) {
+                        judge(watch, operation, answer);
                     }
                     then.accept(result);
                 })
-                .run(reply -> run(process, () -> call.begin(hasOlderOwners), reply));
+                .run(reply -> run(
+                        process,
+                        () -> call.begin(hasOlderOwners),
+                        (put, written) -> {
+                            int w = cluster.quorums().leastCopies(put.options());
+                            cluster.itemUpdates().acknowledged(operation, written, w, askedNanos, timeline.nowNanos());
+                        },
+                        reply));
     }
 
-    private void judge(NodeId asked, Key key, StrongOperation operation, @Nullable Answer answer, long askedNanos) {
-        MajoritiesAreServed checker = cluster.strongMajorities();
+    private void judge(MajoritiesAreServed.Watch watch, StrongOperation operation, @Nullable Answer answer) {
         if (isUpgrading) {
-            checker.excused(Excuse.OLDER_MEMBER);
+            watch.excused(Excuse.OLDER_MEMBER);
         } else if (window.isLate(operation)) {
-            checker.excused(Excuse.MESSAGE_LOST);
+            watch.excused(Excuse.MESSAGE_LOST);
         } else if (answer != null
                 && (answer.result.compareTo(Result.DONE) >= 0 || AwaitedResult.isLost(answer.outcome))) {
-            checker.decided(asked, key, askedNanos);
+            watch.decided();
         } else {
-            checker.unanswered(asked, key, operation + " got " + answer, askedNanos);
+            watch.undecided(operation + " got " + answer);
         }
     }
 
     /** Makes a single attempt, which no history records. */
     public static void writeOnce(NodeProcess process, ItemCall call, Runnable ifAcknowledged) {
-        run(process, () -> call.begin(false), answer -> {
+        run(process, () -> call.begin(false), (put, written) -> {}, answer -> {
             if (answer.result == Result.DONE) {
                 ifAcknowledged.run();
             }
@@ -259,7 +271,11 @@ public final class ItemClient {
     }
 
     /** Carries out the steps as the HTTP front end does. */
-    private static void run(NodeProcess process, Supplier<ItemStep> next, Consumer<Answer> answer) {
+    private static void run(
+            NodeProcess process,
+            Supplier<ItemStep> next,
+            BiConsumer<PutCommand, PutOutcome.Written> onWritten,
+            Consumer<Answer> answer) {
         ItemStep step;
         try {
             step = next.get();
@@ -269,10 +285,14 @@ public final class ItemClient {
         }
         switch (step) {
             case ItemStep.Get get ->
-                process.get(get.command(), read -> run(process, () -> get.then().apply(read), answer));
+                process.get(get.command(), read -> run(process, () -> get.then().apply(read), onWritten, answer));
             case ItemStep.Put put ->
-                process.put(
-                        put.command(), wrote -> run(process, () -> put.then().apply(wrote), answer));
+                process.put(put.command(), wrote -> {
+                    if (wrote instanceof PutOutcome.Written written) {
+                        onWritten.accept(put.command(), written);
+                    }
+                    run(process, () -> put.then().apply(wrote), onWritten, answer);
+                });
             case ItemStep.Done done -> answer.accept(new Answer(Result.DONE, done.result()));
         }
     }
