@@ -29,7 +29,7 @@ public final class Change {
     /** Extends the document's expiry and changes nothing else. */
     public static final Change RENEWAL = new Change(List.of());
 
-    /** Removes what the client has read. */
+    /** Removes what the client has read, and so has the flag {@code isReadModifyWrite}. */
     public static final Change DELETE = new Change(List.of(new Operation.Write("", List.of(), true)));
 
     private final List<Operation> operations;
@@ -82,17 +82,17 @@ public final class Change {
     }
 
     static Change put(List<Leaf> leaves) {
-        return new Change(List.of(new Operation.Write("", leaves, true)));
+        return new Change(List.of(new Operation.Write("", leaves, /* isReadModifyWrite= */ true)));
     }
 
     /**
-     * Returns a copy of this PUT or DELETE with the flag {@code isReadModifyWrite} set to {@code isBack}. A node that
-     * does not have the version that the client has read can't compare with it, so it passes false, and all fields are
-     * rewritten.
+     * Returns a copy of this PUT or DELETE with the flag {@code isReadModifyWrite} set to {@code isCompared}. A node
+     * that does not have the version that the client has read can't compare with it, so it passes false, and all fields
+     * are rewritten.
      */
-    Change written(boolean isBack) {
+    Change written(boolean isCompared) {
         return new Change(List.of(new Operation.Write(
-                "", operations.getFirst() instanceof Operation.Write write ? write.leaves() : List.of(), isBack)));
+                "", operations.getFirst() instanceof Operation.Write write ? write.leaves() : List.of(), isCompared)));
     }
 
     /**
@@ -184,7 +184,8 @@ public final class Change {
 
     /**
      * Whether the change replaces or removes what a read finds. Increments and added elements need no read: they are
-     * correct whatever else the document holds. An append needs one, so that it comes after the earlier appends.
+     * correct whatever else the document holds. An append needs one, so that it comes after the earlier appends. So
+     * does a renewal, which has no operations and extends the expiry of what is there.
      */
     public boolean needsRead() {
         return operations.isEmpty()
@@ -238,7 +239,8 @@ public final class Change {
         }
 
         /**
-         * Whether the patch may build on this read: it is confirmed, remembers an earlier attempt, or has all targets.
+         * Whether the patch may be applied after this read. It may if the owners have confirmed the read, if the
+         * document remembers an earlier attempt of the patch, or if the read has found all that the patch removes.
          *
          * @param mayRead whether the client may learn that the targets exist
          */
@@ -246,6 +248,8 @@ public final class Change {
             if (read.isConfirmed() || DocumentState.remembers(read.replicaState(), patch)) {
                 return true;
             }
+            // Without the permission to read, the answer must not depend on the targets, or it would reveal whether
+            // they exist.
             if (!mayRead || read.isUnconfirmedMiss()) {
                 return false;
             }

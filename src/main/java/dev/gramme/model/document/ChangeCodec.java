@@ -25,7 +25,7 @@ final class ChangeCodec {
     private static final int DISCARD = 5;
     private static final int APPEND = 6;
 
-    /** More than the powers of ten in any sum. */
+    /** Exceeds the scale of any sum, positive or negative. It is added to a scale, which is encoded without a sign. */
     private static final int MAX_SCALE = 64;
 
     private ChangeCodec() {}
@@ -76,6 +76,7 @@ final class ChangeCodec {
         while (end < bytes.length && bytes[end] < 0) {
             end++;
         }
+        // After a zero comes no operation: this is a renewal, or the extra zero of a change that compares times.
         return end + 1 < bytes.length && bytes[end] != 0 && bytes[end + 1] == APPEND;
     }
 
@@ -85,7 +86,7 @@ final class ChangeCodec {
         if (comparesTimes) {
             in.u8("mark of times");
         }
-        List<Operation> operations = in.list("operations", 2, () -> readOperation(in));
+        List<Operation> operations = in.list("operations", /* leastBytesEach= */ 2, () -> readOperation(in));
         List<FieldCondition> conditions = new ArrayList<>();
         while (in.remaining() > 0) {
             FieldCondition.Test[] tests = FieldCondition.Test.values();
@@ -124,7 +125,7 @@ final class ChangeCodec {
     }
 
     private static List<String> readTexts(ByteReader in) {
-        return in.list("elements", 1, () -> in.text("element"));
+        return in.list("elements", /* leastBytesEach= */ 1, () -> in.text("element"));
     }
 
     /** Writes the digits as a whole number, and where its decimal point is. */

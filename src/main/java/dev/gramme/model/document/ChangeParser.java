@@ -72,7 +72,7 @@ final class ChangeParser {
     }
 
     private static Operation removal(String path) {
-        return new Operation.Write(path, List.of(), false);
+        return new Operation.Write(path, List.of(), /* isReadModifyWrite= */ false);
     }
 
     /** The fields of a JSON object have no order, so two operations on one field would have no clear result. */
@@ -81,6 +81,7 @@ final class ChangeParser {
                 .sorted(Comparator.comparing(Operation::path))
                 .toList();
         for (int i = 1; i < sorted.size(); i++) {
+            // A field sorts directly before those within it, so any overlap shows between two neighbours.
             Operation outer = sorted.get(i - 1);
             Operation inner = sorted.get(i);
             boolean isOneSet = isOfSet(outer) && isOfSet(inner) && outer.path().equals(inner.path());
@@ -111,6 +112,7 @@ final class ChangeParser {
             operations.add(new Operation.MakeObject(path));
             patch.forEachField(name -> addMerged(patch.pathOf(path, name), patch, operations));
         } else {
+            // By RFC 7396, null removes a field, but a patch that is null as a whole makes the document null.
             boolean isRemoval = patch.token() == JsonToken.VALUE_NULL && !path.isEmpty();
             operations.add(new Operation.Write(path, isRemoval ? List.of() : patch.leaves(path), false));
         }

@@ -156,14 +156,20 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return context.covers(write.dot(0)) && knows(write.read());
     }
 
-    /** Whether nothing is left of what the client of an uninformed write had read, as before the write is settled. */
+    /**
+     * Whether nothing is left of what the client of an uninformed write had read, as before the write is settled. The
+     * log must then keep the write's entry for {@link LateSettlement}.
+     */
     private boolean isRewrittenBy(RecentChanges.Group write) {
         return parts.stream()
                 .noneMatch(part ->
                         part.isLive() && write.read().covers(part.written().dot()));
     }
 
-    /** Whether the document knows all that a client has read. */
+    /**
+     * Whether the document knows all that a client has read. It may lack changes whose results the client did not see,
+     * because an uninformed write that the client has read had replaced them.
+     */
     boolean knows(CausalContext read) {
         return context.covers(read) || context.join(changes.readBefore(read)).covers(read);
     }
@@ -299,6 +305,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             RetryWindow window,
             long wallMillis) {
         boolean isWhole = changed.getFirst().change().isWhole();
+        // A PUT or DELETE replaces only what its client has read. A patch applies to all that this node has.
         CausalContext read = isWhole ? seen : context;
         // If this node lacks some of what the client has read, it can't tell which fields were edited. It then rewrites
         // all of them, and a later merge corrects that (UninformedWrite).
@@ -406,7 +413,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
                 || wasCreatedLike(other, resent);
     }
 
-    /** Whether two nodes have created the documents from one change, which was retried. */
+    /**
+     * Whether two nodes have created the documents from one change, which was retried. Their parts then have different
+     * dots, but are the same content.
+     */
     private boolean wasCreatedLike(Document other, ResentChanges resent) {
         RecentChanges all = changes.union(other.changes);
         return Stream.concat(all.repeated().stream(), LateDuplicates.of(resent, all, this, other).changes().stream())

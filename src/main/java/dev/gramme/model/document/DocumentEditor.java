@@ -241,7 +241,7 @@ final class DocumentEditor {
 
     /**
      * Adds elements to a set. One that is there already gets a further part all the same, so that this add survives a
-     * concurrent removal. One that an earlier change has appended is skipped.
+     * concurrent removal. One that an earlier change has appended is skipped, or the array would show it twice.
      */
     private void add(String path, List<String> elements) {
         enter(path);
@@ -299,7 +299,10 @@ final class DocumentEditor {
         }
     }
 
-    /** Whether the part is in its list, and an earlier change has appended it. */
+    /**
+     * Whether the part is in its list, and an earlier change has appended it. A change's appends are applied first, but
+     * its other operations must see the list as it was before.
+     */
     private boolean wasAppended(Part part) {
         return part.leaf().isAppended()
                 && part.isLive()
@@ -311,6 +314,7 @@ final class DocumentEditor {
         if (array != null) {
             throw refused(array, "it has no fields");
         }
+        // The field is missing. Going on would create it as an empty array.
         if (before.at(path) == null && !before.hasFieldsWithin(path)) {
             return;
         }
@@ -360,13 +364,17 @@ final class DocumentEditor {
         parts.at(path).replaceAll(part -> part.leaf().isValue() ? part.removedBy(stamp) : part);
     }
 
-    /** Turns an array that was written as one value into a set. Its elements keep the dot of the array. */
+    /**
+     * Turns an array that was written as one value into a set. Its elements keep the dot of the array, so two nodes
+     * that convert it concurrently make the same parts, and a client that has read the array has seen them.
+     */
     private void makeSet(String path) {
         FieldView field = before.at(path);
         if (before.hasFieldsWithin(path) || field != null && !field.isArray()) {
             throw refused(path, "it has no elements");
         }
         field = field == null ? null : field.beforeAppended();
+        // There is nothing to convert, or this edit has converted it already, which `before` does not show.
         if (field == null || field.isSet() || field.text().equals(Leaf.EMPTY_ARRAY) || !sets.add(path)) {
             return;
         }

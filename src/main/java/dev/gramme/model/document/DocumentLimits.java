@@ -37,7 +37,10 @@ final class DocumentLimits {
     /** Roughly, without its path. */
     private static final int TALLY_BYTES = 24;
 
-    /** Each save adds a range to its writer's context if another client has written since the last one. */
+    /**
+     * Limits the context of a client that writes back again and again without reading. Each such write adds a range if
+     * another client has written since the last one.
+     */
     private static final int MAX_CONTEXT_RANGES = 128;
 
     /** Below both of these lengths, a document stays far from the limits of {@link JsonReader}. */
@@ -56,6 +59,8 @@ final class DocumentLimits {
                 || encoded.bytes().size() - encoded.jsonBytes() <= MAX_HISTORY_BYTES) {
             return encoded;
         }
+        // The bytes beyond the JSON may be paths and hidden values, which forgetting does not free. So measure the
+        // history against the same document with only its latest changes.
         int bareBytes = DocumentEncoder.encode(document.remembering(1)).size();
         int groups = document.changes().groups().size();
         while (groups > 1 && encoded.bytes().size() - bareBytes > MAX_HISTORY_BYTES) {
@@ -103,6 +108,7 @@ final class DocumentLimits {
         }
     }
 
+    /** Whether the leaf may nest deeply enough to be worth parsing the whole document. A string has no nesting. */
     private static boolean mayBeDeep(Leaf leaf) {
         return leaf.path().length() > SHORT_PATH
                 || (leaf.text().length() > SHORT_ARRAY && leaf.text().charAt(0) != '"');
@@ -121,6 +127,7 @@ final class DocumentLimits {
 
     /** @throws RefusedChangeException if the client must read again, because its context has grown too long */
     static void checkContext(Change change, CausalContext seen, CausalContext current) {
+        // A new read would return the ranges of the current context too, so these don't count against the client.
         if (change.isWhole()
                 && seen.ranges().size() > MAX_CONTEXT_RANGES + current.ranges().size()) {
             throw new RefusedChangeException(Document.OUTDATED);
@@ -135,7 +142,10 @@ final class DocumentLimits {
         }
     }
 
-    /** Several changes may have written one field or element, and several actors may have added to one number. */
+    /**
+     * Counts each field and element once, although several changes may have written it, and several actors may have
+     * added to one number.
+     */
     private static int values(Document document) {
         Set<Leaf> places = new HashSet<>();
         int appended = 0;
@@ -173,6 +183,7 @@ final class DocumentLimits {
 
     /** @throws RefusedChangeException if the path is too long */
     static String checkPath(String path) {
+        // A char takes at most three bytes in UTF-8, so a short path need not be encoded.
         if (path.length() > MAX_PATH_BYTES / 3 && Bytes.utf8(path).size() > MAX_PATH_BYTES) {
             throw RefusedChangeException.tooLarge("the path that begins with " + Leaf.pointer(path.substring(0, 40))
                     + " has more than " + MAX_PATH_BYTES + " bytes");

@@ -157,6 +157,7 @@ public final class DocumentState {
         }
         Document document =
                 new Document(CausalContext.EMPTY.withDot(version.dot()), List.of(), List.of(), RecentChanges.NONE);
+        // A value with a content coding, such as gzip, is not parsed, and stays plain.
         if (content.tombstone() || !content.encoding().isEmpty()) {
             return document;
         }
@@ -174,6 +175,7 @@ public final class DocumentState {
     /** Whether the state has a document that remembers an earlier attempt of the change. */
     public static boolean remembers(VersionSet state, Action change) {
         long keyHash = keyHash(change);
+        // Most changes are no retries, so look for the hash in the raw bytes before decoding and merging the siblings.
         boolean isResent = ResentChanges.of(state).find(keyHash) != null;
         return state.siblings().stream()
                         .filter(DocumentState::isDocument)
@@ -234,6 +236,7 @@ public final class DocumentState {
         return document.changes().forgottenTime();
     }
 
+    /** Returns 0 for a change without an idempotency key, which matches no entry of the log. */
     private static long keyHash(Action change) {
         return change.idempotencyKey().isEmpty() ? 0 : ReplacedWrite.hash(change.idempotencyKey());
     }
@@ -271,6 +274,7 @@ public final class DocumentState {
         Action first = asked.getFirst().action();
         long expires = expiryBefore(first, seen);
         boolean isExpired = expires != 0 && expires <= wallMillis;
+        // The document has expired, but its parts are still stored. Remove them first, or the change would revive them.
         Document before =
                 isExpired ? document.cleared(new Stamp(asked.getFirst().dot(), time)) : document;
         List<Document.Stamped> changes = asked.stream()
@@ -283,7 +287,8 @@ public final class DocumentState {
                     "the value is not a JSON document, so no part of it can be changed: replace it with PUT");
         }
         // The client writes back a read that is older than the document's history. Nobody can tell which fields it has
-        // edited, and writing all of them would undo the changes since. So it must read again.
+        // edited, and writing all of them would undo the changes since. So it must read again. A PUT without a context
+        // has no read to reconstruct.
         if (change.isReadModifyWrite() && !seen.isEmpty() && !before.changes().canReconstruct(seen, state.context())) {
             throw new RefusedChangeException(Document.OUTDATED);
         }
@@ -353,10 +358,11 @@ public final class DocumentState {
 
     /** Returns the document as the content of the version that replaces all siblings. */
     public Content content() {
+        // The bytes are current only directly after the change: storedIn() may have enlarged the context since.
         Bytes bytes = encoded != null && state.isEmpty() ? encoded.bytes() : DocumentEncoder.encode(document);
         return document.isAbsent()
-                ? new Content(true, bytes, Content.DOCUMENT, Collections.emptySortedMap(), Bytes.EMPTY)
-                : new Content(false, bytes, Content.DOCUMENT, metadata, Bytes.EMPTY, expiresMillis);
+                ? new Content(/* tombstone= */ true, bytes, Content.DOCUMENT, Collections.emptySortedMap(), Bytes.EMPTY)
+                : new Content(/* tombstone= */ false, bytes, Content.DOCUMENT, metadata, Bytes.EMPTY, expiresMillis);
     }
 
     /** Returns the state as readers saw it at the time of its latest write, which is the same on all nodes. */
@@ -436,6 +442,7 @@ public final class DocumentState {
 
     private List<Version> shown() {
         Version latest = latest(state, value -> !plain.contains(value));
+        // Nothing is left of the document. Readers get the plain values, or else a tombstone without the history.
         if (latest == null || document.isAbsent()) {
             return plain.isEmpty() ? List.of(withContent(state.siblings().getLast(), Content.delete())) : plain;
         }

@@ -172,23 +172,26 @@ final class DocumentView {
         private static final int NOT_FOUND = -1;
 
         private String[] texts = new String[16];
-        private int[] places = new int[16];
+        private int[] offsets = new int[16];
         private int size;
         private int next;
 
-        void add(String text, int place) {
-            if (size == places.length) {
+        void add(String text, int offset) {
+            if (size == offsets.length) {
                 texts = Arrays.copyOf(texts, 2 * size);
-                places = Arrays.copyOf(places, 2 * size);
+                offsets = Arrays.copyOf(offsets, 2 * size);
             }
             texts[size] = text;
-            places[size++] = place;
+            offsets[size++] = offset;
         }
 
-        /** Returns the place of a text if it is the very next one that is shown, else a negative number. */
+        /**
+         * Returns the offset of a text if it is the very next one that is shown, else a negative number. The view has
+         * noted each part's own string, so comparing references suffices.
+         */
         @SuppressWarnings("ReferenceEquality")
         int next(String text) {
-            return next < size && texts[next] == text ? places[next++] : NOT_FOUND;
+            return next < size && texts[next] == text ? offsets[next++] : NOT_FOUND;
         }
     }
 }

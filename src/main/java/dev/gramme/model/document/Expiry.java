@@ -50,6 +50,7 @@ public final class Expiry {
      */
     static List<Version> ended(VersionSet state, long wallMillis) {
         VersionSet unexpired = state.unexpired(wallMillis);
+        // If all values have expired, there is no live one to protect: the merged document has expired as a whole.
         if (unexpired == state || unexpired.values().isEmpty()) {
             return List.of();
         }

@@ -68,7 +68,7 @@ record FieldCondition(String path, Test test, String operand, boolean asTime) {
         asTimes.stream().distinct().forEach(name -> markAsTime(name, conditions.subList(before, conditions.size())));
     }
 
-    /** @param name as JSON */
+    /** Marks the test that the client has listed under {@code asTimes}. Its {@code name} is JSON, with the quotes. */
     private static void markAsTime(String name, List<FieldCondition> ofField) {
         Predicate<FieldCondition> isMeant = each -> name.equals('"' + each.test.text + '"')
                 && each.operand.startsWith("\"")
@@ -89,6 +89,7 @@ record FieldCondition(String path, Test test, String operand, boolean asTime) {
                         + Arrays.stream(Test.values()).map(known -> known.text).collect(Collectors.joining(", "))));
         String needed = switch (test) {
             case EXISTS -> operand.equals("true") || operand.equals("false") ? "" : "true or false";
+            // Comparing the operand with itself tells whether it is of a kind that has an order.
             case LESS_THAN, AT_MOST, GREATER_THAN, AT_LEAST ->
                 order(operand, operand).isPresent() ? "" : "a number or a text";
             case EQUALS, NOT_EQUALS, CONTAINS, LACKS -> "";
@@ -97,7 +98,7 @@ record FieldCondition(String path, Test test, String operand, boolean asTime) {
             throw new RefusedChangeException(
                     "the test " + name + " of " + Leaf.pointer(path) + " needs " + needed + ", not " + operand);
         }
-        return new FieldCondition(path, test, operand, false);
+        return new FieldCondition(path, test, operand, /* asTime= */ false);
     }
 
     /** @param field as compact JSON; empty if the document has no such field */

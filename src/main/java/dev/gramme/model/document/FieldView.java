@@ -16,14 +16,16 @@ import org.jspecify.annotations.Nullable;
  * several things there, of which the first in this list wins:
  *
  * <ol>
- *   <li>a list: the set, or else the latest array, followed by the appended elements;
- *   <li>a set;
- *   <li>a counter: the latest number that was set, plus the increments;
+ *   <li>a list: the elements of a set, or else the latest array, followed by the appended elements;
+ *   <li>a set of elements;
+ *   <li>a counter: the latest number that was written, plus the increments;
  *   <li>the latest value.
  * </ol>
  */
 final class FieldView {
-    /** The same element may be there several times, added by different changes, also with other digits. */
+    /**
+     * The same element may be there several times, added by different changes, and spelled differently, as 1 and 1.0.
+     */
     private final List<String> elements = new ArrayList<>();
 
     private final List<Part> values = new ArrayList<>(1);
@@ -46,6 +48,7 @@ final class FieldView {
         counted = counted.add(tally.amount());
     }
 
+    /** Whether the field has the elements of a set. */
     boolean isSet() {
         return !elements.isEmpty();
     }
@@ -83,21 +86,24 @@ final class FieldView {
         return json.toString();
     }
 
-    /** See {@link DocumentView#toJson(ShownTexts)}. */
+    /**
+     * Appends the field's JSON. It notes in {@code shown} where each part's text lies, so that {@link DocumentEncoder}
+     * can store that offset instead of a second copy of the text.
+     */
     void write(StringBuilder json, ShownTexts shown) {
         if (!appended.isEmpty()) {
             writeList(json, shown);
             return;
         }
         if (isSet()) {
-            char before = '[';
+            char separator = '[';
             Set<String> written = HashSet.newHashSet(elements.size());
             for (String element : elements) {
                 if (!written.add(JsonValues.identity(element))) {
                     continue;
                 }
-                json.append(before);
-                before = ',';
+                json.append(separator);
+                separator = ',';
                 shown.add(element, json.length());
                 json.append(element);
             }
@@ -116,7 +122,7 @@ final class FieldView {
     }
 
     private void writeList(StringBuilder json, ShownTexts shown) {
-        int empty = json.length() + 1;
+        int firstOffset = json.length() + 1;
         FieldView array = beforeAppended();
         if (array == null) {
             json.append('[');
@@ -127,7 +133,7 @@ final class FieldView {
             json.setLength(json.length() - 1);
         }
         for (Part part : appended) {
-            json.append(json.length() == empty ? "" : ",");
+            json.append(json.length() == firstOffset ? "" : ",");
             shown.add(part.leaf().text(), json.length());
             json.append(part.leaf().text());
         }
@@ -139,10 +145,11 @@ final class FieldView {
         return Objects.requireNonNull(latest(isCounted)).written();
     }
 
-    private @Nullable Part latest(boolean isNumber) {
+    /** Increments can be added only to a number, so for a counter any other value is passed over, even a later one. */
+    private @Nullable Part latest(boolean onlyNumbers) {
         Part latest = null;
         for (Part value : values) {
-            boolean isWanted = !isNumber || Numbers.isCountable(value.leaf().text());
+            boolean isWanted = !onlyNumbers || Numbers.isCountable(value.leaf().text());
             if (isWanted && (latest == null || value.written().compareTo(latest.written()) > 0)) {
                 latest = value;
             }
@@ -168,6 +175,7 @@ final class FieldView {
                 .toList();
     }
 
+    /** An empty object or array mostly just keeps its field in existence, and is not reported as a conflict. */
     private static boolean isMarker(String text) {
         return text.equals(Leaf.EMPTY_OBJECT) || text.equals(Leaf.EMPTY_ARRAY);
     }

@@ -90,7 +90,10 @@ final class JsonReader {
         return read(Bytes.utf8(array), json -> json.find(rest, path));
     }
 
-    /** Reads the value at which the parser stands, and returns the piece of it that the pointer names. */
+    /**
+     * Reads the value at which the parser stands, and returns the piece of it that the pointer names. {@code rest} is
+     * null if the pointer leads elsewhere.
+     */
     private String find(@Nullable JsonPointer rest, String path) throws IOException {
         if (rest != null && rest.matches()) {
             return compact();
@@ -188,6 +191,8 @@ final class JsonReader {
             case START_OBJECT -> {
                 int before = leaves.size();
                 forEachField(name -> addLeaves(pathOf(path, name), leaves));
+                // An object follows from the paths of its fields, so only an empty one needs a leaf. The document
+                // itself always gets one, Leaf.ROOT, so that it outlives the removal of its fields.
                 if (path.isEmpty() || leaves.size() == before) {
                     leaves.add(Leaf.value(path, Leaf.EMPTY_OBJECT));
                 }

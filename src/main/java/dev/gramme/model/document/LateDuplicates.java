@@ -45,6 +45,8 @@ final class LateDuplicates {
         if (repeated.isEmpty()) {
             return NONE;
         }
+        // Take the changes of which the sources have received several duplicates, and the log has forgotten one. While
+        // the log has them all, RepeatedParts handles them.
         List<List<Dot>> changes = repeated.stream()
                 .map(duplicates -> duplicates.stream()
                         .map(ReplacedWrite::dot)

@@ -78,6 +78,7 @@ final class LateParts {
         if (twins.stream().anyMatch(Part::isLive)) {
             return null;
         }
+        // A removal by another duplicate only marks a twin as surplus. It does not mean that a client has removed it.
         List<Removal> removals = twins.stream()
                 .flatMap(twin -> twin.removals().stream())
                 .filter(removal -> !dots.contains(removal.by().dot()))
@@ -92,7 +93,10 @@ final class LateParts {
         return removals.isEmpty() && !isForgotten ? null : new Removed(source, removals);
     }
 
-    /** Whether this change is an {@link UninformedWrite} whose client has turned out to have kept the part. */
+    /**
+     * Whether this change is an {@link UninformedWrite} whose client has turned out to have kept the part. The write
+     * has then withdrawn its own copy.
+     */
     private boolean wasOnlyRewritten(Part part, Stamp change) {
         return merged.parts
                 .rivalsOf(part.leaf())
@@ -105,6 +109,7 @@ final class LateParts {
      * may have replaced each other in opposite orders.
      */
     private boolean standsInFor(Part part, Source source, Set<Leaf> staying) {
+        // An appended element replaces nothing.
         if (part.leaf().isAppended()) {
             return false;
         }

@@ -35,10 +35,13 @@ final class LateSettlement {
     /** This document's uninformed writes that either document has forgotten. */
     private final List<RecentChanges.Group> forgotten;
 
-    /** The other uninformed writes, whose results may change when they are settled. */
+    /** The uninformed writes that are still in the log. Their results may change when they are settled. */
     private final Set<Dot> provisional;
 
-    /** The paths of the rewritten values that only the other document has removed. */
+    /**
+     * The paths at which this document shows a rewritten value that the other one has removed, perhaps by withdrawing
+     * it.
+     */
     private final Set<String> withdrawn = new HashSet<>();
 
     /** The joined contexts of the clients that wrote these values. */
@@ -130,8 +133,9 @@ final class LateSettlement {
     }
 
     /**
-     * Whether the increments of a withdrawn number count again despite this reset. The other document must still count
-     * them. It must also know the change, unless that is forgotten and has left no value in their place.
+     * Whether the increments of a withdrawn number count again despite this reset. They do only if the other document
+     * still counts them, and in one of two cases. Either it knows the change that made the reset, and so has undone the
+     * reset on purpose. Or that change is forgotten, and has left no value that could stand for them.
      */
     private boolean isOverruled(Tally.Reset reset, Tally theirs) {
         Dot last = new Dot(theirs.actor(), reset.upTo().counter());
@@ -179,12 +183,17 @@ final class LateSettlement {
         return Document.of(merged.context(), List.copyOf(parts.values()), merged.tallies(), log);
     }
 
+    /** Leaves out appended elements, because a rewritten list stays rewritten. */
     private static Stream<Part> shown(Document document) {
         return document.parts().stream()
                 .filter(part -> part.isLive() && !part.leaf().isAppended());
     }
 
-    /** Returns the source's parts whose place the merge has emptied, unless a client has removed them. */
+    /**
+     * Returns the source's parts whose place the merge has emptied, unless a client has removed them. A removal does
+     * not count if it is by an uninformed write that has written the same leaf again, or that is forgotten, so that
+     * nobody can tell.
+     */
     private static List<Part> lost(Document source, Map<Part.Id, Part> merged, Places shown, RecentChanges log) {
         Set<Dot> uninformed = log.uninformed();
         return shown(source)

@@ -21,7 +21,10 @@ record Leaf(String path, Kind kind, String text, int index) implements Comparabl
     /** Precedes each name in a path. No name contains it, so a field sorts directly before the fields within it. */
     static final char SEPARATOR = '\0';
 
-    /** The longest text that a removed part keeps. All numbers that can be incremented are shorter. */
+    /**
+     * The longest text that a removed part keeps. It covers all numbers that can be incremented, whose digits are
+     * needed to compute the sum that a client has read.
+     */
     private static final int MAX_TRACE = 3 * Numbers.MAX_DIGITS;
 
     static final String EMPTY_OBJECT = "{}";
@@ -56,7 +59,10 @@ record Leaf(String path, Kind kind, String text, int index) implements Comparabl
         return new Leaf(path, Kind.ELEMENT, text);
     }
 
-    /** Returns the leaf as a removed part remembers it: with a hash in place of a long text. */
+    /**
+     * Returns the leaf as a removed part remembers it: with a hash in place of a long text. That keeps the history
+     * small, and still tells whether a client writes the same text back.
+     */
     Leaf trace() {
         return text.length() <= MAX_TRACE
                 ? this

@@ -15,6 +15,8 @@ final class Numbers {
     /** Whether this JSON is a number that can be incremented. */
     static boolean isCountable(String json) {
         char first = json.isEmpty() ? ' ' : json.charAt(0);
+        // The limit on the length leaves room for a sign, a point and an exponent. Leaf relies on it, and keeps texts
+        // of up to this length when they are removed.
         if ((first != '-' && (first < '0' || first > '9')) || json.length() > 3 * MAX_DIGITS) {
             return false;
         }

@@ -103,6 +103,7 @@ record Part(Leaf leaf, Stamp written, List<Removal> removals) {
                 .filter(removal -> !removals.contains(removal))
                 .forEach(all::add);
         all.sort(null);
+        // The removals differ, so there is at least one, and a removed part keeps only its trace.
         return new Part(leaf.trace(), written, all);
     }
 }

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
  * @param unsettled the uninformed writes whose first result the client has read, each with what it had replaced then.
  *     The client has seen the fields that these writes rewrote
  * @param tallies of the document, as the client has read them
- * @param ignored parts that count as not read
+ * @param ignored parts that count as not read, so that the write leaves them alone: the appended elements that the
+ *     client has kept ({@link WrittenLists})
  */
 record ReadDocument(
         List<Part> allParts,
@@ -50,8 +51,9 @@ record ReadDocument(
     /** Whether the client saw the part. */
     boolean contains(Part part) {
         Dot written = part.written().dot();
-        // The client of an uninformed write may have seen a removal that had not reached this client's node. If that
-        // node held the part, such a removal did not hide it, so only this client's own context counts.
+        // `seen` includes what the clients of uninformed writes had read, and so perhaps a removal that had not reached
+        // the node at which this client read. If that node held the part, it still showed it. So for such a part, only
+        // the removals in this client's own context count.
         CausalContext known = direct.covers(written) ? direct : seen;
         return known.covers(written)
                 && (ignored.isEmpty() || !ignored.contains(part.id()))
@@ -87,7 +89,11 @@ record ReadDocument(
                 && !unsettled.containsKey(written);
     }
 
-    /** The same for a reset, which {@link UninformedWrite} notes on its copy of the number. */
+    /**
+     * Whether the reset reached the tally only when an uninformed write was settled, so that the client still saw the
+     * increments. {@link UninformedWrite} notes that on its copy of the number, as a removal that names the last
+     * increment.
+     */
     private static boolean wasPassedOnLater(Tally.Reset reset, Tally tally, ByPath<Part> duplicates) {
         return duplicates.at(tally.path()).stream()
                 .flatMap(duplicate -> duplicate.removals().stream())
@@ -104,6 +110,7 @@ record ReadDocument(
      */
     Map<String, String> values() {
         Map<String, Part> latest = new HashMap<>();
+        // Increments are added to the latest number of their field, even if another value is later, as in FieldView.
         Map<String, Part> latestNumber = new HashMap<>();
         for (Part part : allParts) {
             if (part.leaf().isValue() && contains(part)) {
@@ -120,6 +127,8 @@ record ReadDocument(
                 .filter(part -> unsettled.containsKey(part.written().dot()))
                 .toList());
         for (Tally tally : tallies) {
+            // If the client has read an unsettled write, its node lacked some of `seen`, and showed the rewritten
+            // number in place of those increments. So only the increments in the client's own context count.
             BigDecimal amount = tally.withoutResets(reset -> wasPassedOnLater(reset, tally, duplicates))
                     .amountReadIn(unsettled.isEmpty() ? seen : direct, unsettled);
             if (amount != null) {
@@ -144,6 +153,7 @@ record ReadDocument(
         allParts.stream()
                 .filter(part -> !part.isLive() && contains(part))
                 .forEach(part -> removed.put(part.leaf().identity(), part.leaf()));
+        // Of a long text, the removed part has only a hash, which must not take the place of the client's text.
         return written.stream()
                 .map(leaf -> leaf.trace().equals(leaf) ? removed.getOrDefault(leaf.identity(), leaf) : leaf)
                 .toList();

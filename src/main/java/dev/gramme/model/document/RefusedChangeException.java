@@ -15,7 +15,7 @@ public final class RefusedChangeException extends RuntimeException {
     }
 
     public RefusedChangeException(Failure failure, String message) {
-        this(failure, message, false);
+        this(failure, message, /* isTooLarge= */ false);
     }
 
     private RefusedChangeException(Failure failure, String message, boolean isTooLarge) {
@@ -25,7 +25,7 @@ public final class RefusedChangeException extends RuntimeException {
     }
 
     static RefusedChangeException tooLarge(String message) {
-        return new RefusedChangeException(Failure.CHANGE_REFUSED, message, true);
+        return new RefusedChangeException(Failure.CHANGE_REFUSED, message, /* isTooLarge= */ true);
     }
 
     /** Whether the change alone is too large for any document. */

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  *       stays ({@link #joinedDuplicates}).
  *   <li>Only one attempt wrote it, because it found the document expired and created it again ({@link #writtenAnew}).
  *   <li>Only one attempt wrote it, for another reason, such as that the others found it there already
- *       ({@link #onlyDuplicate}).
+ *       ({@link #writtenOnce}).
  * </ul>
  *
  * <p>Finally, {@link #withoutMutualReplacements} repairs the fields that the shared removals have left without any
@@ -38,7 +38,7 @@ final class RepeatedParts {
             .thenComparing(duplicate -> duplicate.written().dot());
 
     /** Maps the dot of each attempt to the lowest dot of its change, which stands for the whole change. */
-    private final Map<Dot, Dot> first = new HashMap<>();
+    private final Map<Dot, Dot> firstDots = new HashMap<>();
 
     /** The first dots of the repeated changes of which no attempt was an {@link UninformedWrite}. */
     private final Set<Dot> informed;
@@ -52,14 +52,14 @@ final class RepeatedParts {
                 .filter(dots -> Collections.disjoint(dots, uninformed))
                 .map(List::getFirst)
                 .collect(Collectors.toSet());
-        repeated.forEach(dots -> dots.forEach(dot -> first.put(dot, dots.getFirst())));
+        repeated.forEach(dots -> dots.forEach(dot -> firstDots.put(dot, dots.getFirst())));
     }
 
     /** Returns the same parts in the same order, with surplus duplicates marked as removed. */
     List<Part> joined(List<Part> parts) {
         Map<Part.Id, List<Part>> duplicates = new HashMap<>();
         for (Part part : parts) {
-            if (first.containsKey(part.written().dot())) {
+            if (firstDots.containsKey(part.written().dot())) {
                 duplicates
                         .computeIfAbsent(sharedId(part), id -> new ArrayList<>(2))
                         .add(part);
@@ -72,15 +72,15 @@ final class RepeatedParts {
         parts.forEach(part -> equal.computeIfAbsent(part.leaf().trace(), leaf -> new ArrayList<>(1))
                 .add(part));
         Set<Stamp> recreating = recreating(equal.getOrDefault(Leaf.ROOT.trace(), List.of()));
-        duplicates.replaceAll((id, some) -> {
-            if (some.size() > 1) {
-                return joinedDuplicates(some);
+        duplicates.replaceAll((id, ofPart) -> {
+            if (ofPart.size() > 1) {
+                return joinedDuplicates(ofPart);
             }
-            Part part = some.getFirst();
+            Part part = ofPart.getFirst();
             return List.of(
                     recreating.contains(part.written())
                             ? writtenAnew(part, equal)
-                            : onlyDuplicate(part, equal.getOrDefault(id.leaf(), some)));
+                            : writtenOnce(part, equal.getOrDefault(id.leaf(), ofPart)));
         });
         List<Part> joined = new ArrayList<>(parts.size());
         for (Part part : parts) {
@@ -103,7 +103,7 @@ final class RepeatedParts {
     }
 
     private Dot firstDotOf(Stamp stamp) {
-        return first.getOrDefault(stamp.dot(), stamp.dot());
+        return firstDots.getOrDefault(stamp.dot(), stamp.dot());
     }
 
     /**
@@ -113,15 +113,17 @@ final class RepeatedParts {
      *
      * <p>For example, a set holds "tea", and a client puts {@code ["pen","tea"]}. The first attempt leaves "tea" as it
      * is, and then the document is deleted. The second attempt runs at a node that has never seen "tea", and writes it.
-     * That part must get the delete's removal too.
+     * That part must get the delete's removal too: unlike a concurrent add, it comes from a request whose result the
+     * deleting client has seen.
      *
      * <p>An element is left alone unless its change is {@link #informed}. An uninformed attempt may itself have removed
-     * the equal part in order to rewrite it, and taking over that removal would lose the element. The root has no such
-     * check; it holds no data, and only keeps a document without fields in existence.
+     * the equal part in order to rewrite it, and taking over that removal would lose the element. Also, only an equal
+     * element with an earlier stamp counts, because a later one is a new add and not the one that an attempt found. The
+     * root has neither check; it holds no data, and only keeps a document without fields in existence.
      *
      * @param equal all parts with the same leaf, this one included
      */
-    private Part onlyDuplicate(Part part, List<Part> equal) {
+    private Part writtenOnce(Part part, List<Part> equal) {
         return equal.stream()
                 .filter(other -> part.leaf().equals(Leaf.ROOT)
                         ? !other.equals(part)
@@ -198,11 +200,11 @@ final class RepeatedParts {
         Part kept = duplicates.stream().min(FIRST_DUPLICATE).orElseThrow();
         List<Part> joined = new ArrayList<>(duplicates.size());
         for (Part duplicate : duplicates) {
-            Part with = duplicate;
+            Part shared = duplicate;
             for (Removal removal : removals) {
-                with = with.with(removal);
+                shared = shared.with(removal);
             }
-            joined.add(with.isLive() && !duplicate.equals(kept) ? with.removedBy(kept.written()) : with);
+            joined.add(shared.isLive() && !duplicate.equals(kept) ? shared.removedBy(kept.written()) : shared);
         }
         return joined;
     }

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 record ResentChanges(List<ReplacedWrite> duplicates) {
     static final ResentChanges NONE = new ResentChanges(List.of());
 
+    /** Includes the digest, so that another change under the same idempotency key is not taken for a duplicate. */
     private record ChangeId(long keyHash, int digest) {}
 
     /** Leaves out changes from more than a day before the latest, because their idempotency keys may be reused. */

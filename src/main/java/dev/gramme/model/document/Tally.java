@@ -151,6 +151,8 @@ record Tally(
     BigDecimal amountReadIn(CausalContext seen, Map<Dot, CausalContext> unsettled) {
         Point upTo = lastSeenIn(seen);
         Point after = resetPointAmong(change -> seen.covers(change) && !unsettled.containsKey(change));
+        // The number that an unsettled write has rewritten includes the increments that the write's client had read, so
+        // only later ones were added to it.
         for (CausalContext one : unsettled.values()) {
             Point replaced = lastKnownIn(one);
             after = replaced.counter() > after.counter() ? replaced : after;
@@ -201,6 +203,10 @@ record Tally(
         return lastKnownIn(seen);
     }
 
+    /**
+     * Whether the sum that a client with this context has read can still be computed. It can if the client has seen no
+     * increment of this tally, or if all that it has not seen are still {@code recent}.
+     */
     boolean remembersSumIn(CausalContext seen) {
         long counter = seen.contiguousCounterOf(actor);
         return counter < since || counter >= forgotten;
@@ -225,6 +231,7 @@ record Tally(
      * @param upTo the last increment that the client had seen
      */
     Tally resetBy(Dot change, CausalContext seen, Point upTo) {
+        // If the client has seen no increment beyond an earlier reset, there is nothing to cancel.
         return upTo.counter() <= resetPointIn(seen).counter()
                 ? this
                 : with(union(resets, List.of(new Reset(upTo, change))), repeated);
@@ -311,6 +318,7 @@ record Tally(
         // assumed to count, so forgetting these would show a removed number as 0. Keep them.
         long gone =
                 Math.max(forgotten, isLive() ? old : Math.min(old, resetPoint().counter()));
+        // Of the resets that every client has seen, keep the last: it says from where the sum counts.
         int reset = 0;
         while (reset < resets.size() - 1 && seen.covers(resets.get(reset + 1).by())) {
             reset++;

@@ -54,7 +54,7 @@ final class UninformedWrite {
 
     /** Returns the change as an uninformed node applies it: it rewrites all fields, without comparing them. */
     static Document.Stamped of(Document.Stamped change) {
-        return new Document.Stamped(change.change().written(false), change.stamp());
+        return new Document.Stamped(change.change().written(/* isCompared= */ false), change.stamp());
     }
 
     /**
@@ -73,13 +73,13 @@ final class UninformedWrite {
         if (skipped.isEmpty()) {
             return carriedOutAgain();
         }
-        Set<String> set = document.parts().stream()
+        Set<String> rewritten = document.parts().stream()
                 .filter(part -> part.written().equals(stamp))
                 .map(part -> part.leaf().path())
                 .filter(skipped::contains)
                 .collect(Collectors.toSet());
-        Document numbers = only(set::contains, skipped::contains);
-        Document others = only(path -> !set.contains(path), path -> !skipped.contains(path));
+        Document numbers = only(rewritten::contains, skipped::contains);
+        Document others = only(path -> !rewritten.contains(path), path -> !skipped.contains(path));
         Document rest = new UninformedWrite(others, write, repeated).carriedOutAgain();
         return Document.of(
                 document.context(),
@@ -183,8 +183,10 @@ final class UninformedWrite {
             if (part.written().equals(stamp)) {
                 continue;
             }
-            // First drop the removals that only mark a retry's duplicate, and those that this write has made under
-            // another dot than the part's own. Its ordinary removal is dropped only if the client had read the part.
+            // First drop the removals that only mark a retry's duplicate, and those of this write that were copied from
+            // another part; the merge joins duplicates again afterwards. The write's ordinary removal is dropped only
+            // if the client had read the part. Applying the write again would not repeat any other, such as that of
+            // expired content.
             Part one = part.withoutRemovals(removal -> isDuplicate(part, removal)
                     || removal.by().equals(stamp)
                             && !removal.written().equals(part.written().dot()));

@@ -60,6 +60,8 @@ final class WrittenLists {
         Leaf first = written.getFirst();
         List<Part> appended =
                 field.stream().filter(part -> part.leaf().isAppended()).toList();
+        // The field is no array, or is written as a set and had no appended elements. The editor's own comparison is
+        // right for both.
         if (first.isValue() ? !first.text().startsWith("[") : appended.isEmpty()) {
             return written;
         }
@@ -96,6 +98,8 @@ final class WrittenLists {
             return written;
         }
         found.forEach(part -> kept.add(part.id()));
+        // Write the base in the form in which it was read, as one value or as elements, so that the editor finds it
+        // unchanged.
         return set.isEmpty() && isAsRead ? List.of(array) : start;
     }
 }

@@ -24,11 +24,16 @@
  * (Bieniusa et al., "An Optimized Conflict-free Replicated Set", 2012). So an element that is added while another
  * client discards it stays, and a discarded one does not come back.
  *
+ * <p>A part consists of a <em>leaf</em>, which is a path with its JSON text ({@link Leaf}), and the <em>stamp</em> of
+ * its change, which is a dot with a time. It is <em>live</em> until a change removes it. A removed part stays for a
+ * while, but only with the <em>trace</em> of its leaf: the same leaf, with a hash in place of a long text. Parts that
+ * replace each other, such as the values of one field, are <em>rivals</em> for one <em>place</em>.
+ *
  * <h2>Numbers</h2>
  *
  * <p>A number is the latest value that was set, and what was added to it since. As in a PN-counter, each actor keeps a
  * sum of what it has added ({@link Tally}), so a hot counter does not grow. A change that replaces the number notes up
- * to which point it has seen each sum. Increments that it has not seen stay.
+ * to which point it has seen each sum, which is called a <em>reset</em>. Increments that it has not seen stay.
  *
  * <h2>Lists</h2>
  *
@@ -44,14 +49,16 @@
  * it has read. The parts that it has not changed stay as they are now, also if others have changed or removed them
  * since. For that a document keeps a <em>log</em> of its latest changes ({@link RecentChanges}), and remembers removed
  * parts and earlier sums until their changes leave the log and are <em>forgotten</em>. A client that comes later than
- * that is refused, because nobody can tell what it has changed.
+ * that is refused, because nobody can tell what it has changed. In the log, the changes that share a version form a
+ * <em>group</em>.
  *
  * <p>A node may have to carry out such a write without knowing all that the client has read, as in a network partition.
  * This <em>uninformed</em> write rewrites every field. When the rest becomes known, a merge <em>settles</em> the write:
  * it carries it out again, and <em>withdraws</em> the fields that the client had not edited ({@link UninformedWrite}).
- * A list that it has rewritten stays rewritten, because {@link WrittenLists} would need the texts of elements that the
- * write has removed. If the history has been forgotten by then, the fields stay rewritten, but none is lost
- * ({@link LateSettlement}).
+ * A withdrawn part is marked as removed by its own change, and the <em>original</em> that the client had read counts
+ * again. A list that the write has rewritten stays rewritten, because {@link WrittenLists} would need the texts of the
+ * removed elements. If the history has been forgotten by then, the fields stay rewritten, but none is lost ({@link
+ * LateSettlement}).
  *
  * <h2>Expiry</h2>
  *
@@ -61,10 +68,11 @@
  *
  * <h2>Repeated changes</h2>
  *
- * <p>Two nodes may both carry out a change that was retried. The versions then have other changes in them too, so
- * neither can be dropped as a whole. The document therefore remembers the idempotency key of each recent change. If one
- * key has two dots, a merge keeps only one duplicate of each part that the change wrote, and counts its increments
- * once. A removal of one duplicate removes all of them ({@link RepeatedParts}).
+ * <p>Two nodes may both carry out a change that was retried. Each such <em>attempt</em> has its own dot, and writes its
+ * own <em>duplicate</em> of each part. The versions then have other changes in them too, so neither can be dropped as a
+ * whole. The document therefore remembers the idempotency key of each recent change. If one key has two dots, a merge
+ * keeps only one duplicate of each part that the change wrote, and counts its increments once. A removal of one
+ * duplicate removes all of them ({@link RepeatedParts}).
  *
  * <p>A change that was hedged, or resent by a node, must act once however busy the document is. The key remembers these
  * few changes apart from the log ({@link ResentChanges}), and a merge infers what the log has forgotten of them

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 public record ClusterIdentity(long id, boolean predatesIds, SortedMap<Long, Long> pastRings) {
 
     /** Of a new directory. */
-    public static final ClusterIdentity NONE = new ClusterIdentity(0, false, new TreeMap<>());
+    public static final ClusterIdentity NONE = new ClusterIdentity(0, /* predatesIds= */ false, new TreeMap<>());
 
     /** Of a directory that version 0.5 or an earlier one wrote. */
     public static final ClusterIdentity BEFORE_IDS = NONE.predatingIds();
@@ -37,7 +37,7 @@ public record ClusterIdentity(long id, boolean predatesIds, SortedMap<Long, Long
     }
 
     public ClusterIdentity predatingIds() {
-        return predatesIds ? this : new ClusterIdentity(id, true, pastRings);
+        return predatesIds ? this : new ClusterIdentity(id, /* predatesIds= */ true, pastRings);
     }
 
     /**

@@ -140,6 +140,7 @@ public final class ClusterView {
             return serves(self);
         }
         Phase phase = topology.phase();
+        // Either shows that all members are PREPARED, and so know the proposal in which this node joins.
         return topology.transferring() || (phase != null && phase.isAtLeast(Phase.RECEIVED));
     }
 
@@ -191,7 +192,8 @@ public final class ClusterView {
 
     /**
      * Returns the newest format of messages that every member is known to understand. A member that this node knows
-     * neither from gossip nor from its disk may run an older version.
+     * neither from gossip nor from its disk may run any older version, and makes this {@link Integer#MIN_VALUE}. If no
+     * node is older than this one, it is {@link Integer#MAX_VALUE}.
      */
     public int newestFormatOfAll() {
         return newestFormatOfAll;
@@ -208,9 +210,10 @@ public final class ClusterView {
     }
 
     /**
-     * Whether data of {@code format} may be stored and replicated. Its first use waits until {@link #allSupport} it.
+     * Whether data of {@code format} may be stored and replicated. Its first use requires {@link #allSupport}.
      *
-     * @param isAlreadyInUse shows that all members did so once, even one that has been down since this node started
+     * @param isAlreadyInUse whether such data exists already. That shows that all members have supported the format,
+     *     even one that has been down since this node started
      */
     public boolean mayUse(int format, boolean isAlreadyInUse) {
         return isAlreadyInUse ? noneLacks(format) : allSupport(format);
@@ -286,8 +289,8 @@ public final class ClusterView {
     }
 
     /**
-     * Whether reads may ask {@code node}. False for a node that an operator has declared gone. A suspect counts
-     * only if too few others are up: then the delay is likely this node's own.
+     * Whether reads may ask {@code node}. False for a node that an operator has declared gone. A suspect counts only if
+     * too few others are up for a majority: a node that suspects so many members is probably slow itself.
      */
     public boolean isReadable(NodeId node) {
         Liveness known = liveness.get(node);
@@ -320,12 +323,15 @@ public final class ClusterView {
         return mayAnswer(node) && liveness.getOrDefault(node, Liveness.DOWN).writable();
     }
 
-    /** Returns the view by which deletes are routed: members with full disks count as writable. */
+    /**
+     * Returns the view by which deletes are routed: members with full disks count as writable. They keep a reserve for
+     * deletes, without which they could never free space.
+     */
     public ClusterView forDeletes() {
         ClusterView view = forDeletes;
         if (view == null) {
             SortedMap<NodeId, Liveness> withRoom = new TreeMap<>(liveness);
-            withRoom.replaceAll((node, known) -> new Liveness(known.state(), true));
+            withRoom.replaceAll((node, known) -> new Liveness(known.state(), /* writable= */ true));
             view = withRoom.equals(liveness)
                     ? this
                     : new ClusterView(
@@ -343,7 +349,10 @@ public final class ClusterView {
         return view;
     }
 
-    /** As {@link #firstWritableOwner}, but an owner with a full disk will do if there is no other. */
+    /**
+     * As {@link #firstWritableOwner}, but an owner with a full disk will do if there is no other. Background deletes,
+     * such as those of expired items, are run by this owner, and must go on when all disks are full.
+     */
     public @Nullable NodeId firstDeletingOwner(int partition) {
         return firstWritableOwner(partition) instanceof NodeId owner
                 ? owner

@@ -24,7 +24,10 @@ public record Eviction(RingMember member, BitSet partitions, boolean isAutomatic
         return new Eviction(Objects.requireNonNull(ring.members().get(member)), partitions, /* isAutomatic= */ false);
     }
 
-    /** Whether {@code next} follows {@code ring} by an automatic eviction, or by nothing but a rejoin. */
+    /**
+     * Whether {@code next} follows {@code ring} without an operator: by an automatic eviction, or by nothing but the
+     * rejoin of the evicted member. Every member can tell that from the two rings alone.
+     */
     public static boolean isAutomaticStep(Ring ring, Ring next) {
         if (next.version() != ring.version() + 1) {
             return false;

@@ -79,6 +79,8 @@ public final class Key implements Comparable<Key> {
         int partitions = Integer.parseInt(bucket, marker + 1, bucket.length(), 10);
         if (partitions >= 1 && partitions <= Ring.MAX_PARTITIONS) {
             Key key = of(bucket.substring(0, marker), FullName.split(name.array(), 0), partitions);
+            // Refuse other spellings, such as "orders/0256" or an empty sort key, which would not encode to the same
+            // bytes again.
             if (key.encodedBucket().equals(bucket)) {
                 return key;
             }

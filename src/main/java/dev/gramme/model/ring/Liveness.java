@@ -18,8 +18,8 @@ public record Liveness(State state, boolean writable) {
         DOWN
     }
 
-    public static final Liveness UP = new Liveness(State.UP, true);
-    public static final Liveness DOWN = new Liveness(State.DOWN, true);
+    public static final Liveness UP = new Liveness(State.UP, /* writable= */ true);
+    public static final Liveness DOWN = new Liveness(State.DOWN, /* writable= */ true);
 
     public boolean isReadable() {
         return state == State.UP;

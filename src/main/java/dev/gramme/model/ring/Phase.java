@@ -16,7 +16,11 @@ public enum Phase {
     PREPARED,
     /** The member holds all partitions that it gains. One that gains none enters this phase at once. */
     RECEIVED,
-    /** The member no longer leaves this proposal for another one, unless another member has done so. */
+    /**
+     * The member no longer leaves this proposal for a competing one, unless another member has done so and will never
+     * lock it. Nobody reads from the new owners before all have locked, so of two competing rings at most one is ever
+     * read from.
+     */
     LOCKED,
     /** The member reads from the new owners, and none of its reads waits for the old ones any more. */
     READY;

@@ -39,7 +39,7 @@ public record PreferenceList(int partition, List<Entry> entries, List<NodeId> sp
         List<Entry> entries = new ArrayList<>();
         for (NodeId owner : owners) {
             if (!missing.contains(owner)) {
-                entries.add(new Entry(owner, null));
+                entries.add(new Entry(owner, /* hintFor= */ null));
             }
         }
         List<NodeId> spare = new ArrayList<>();

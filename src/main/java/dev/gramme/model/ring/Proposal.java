@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param number higher than any that its proposer had seen
  * @param proposer the node at which it was committed
  * @param base the version of the ring in use, which it changes
- * @param target the proposed ring, of version {@code base + 1}; null for the withdrawal of an earlier proposal
+ * @param target the proposed ring, of version {@code base + 1}; null for a withdrawal, which cancels an earlier
+ *     proposal by outbidding it
  * @param excluded members that an operator has declared permanently gone (removed by force, or replaced by another
  *     node), and one that is being evicted. Nobody waits for them, and their messages are ignored
  */

@@ -158,7 +158,10 @@ public final class Ring {
         return Objects.equals(other, eviction) ? this : new Ring(version, replicas, members, owners, other);
     }
 
-    /** Whether this is the first ring of a cluster that one node has founded alone. */
+    /**
+     * Whether this is the first ring of a cluster that one node has founded alone. Such a node may have lost its disk,
+     * and may yet turn out to be a member of another cluster.
+     */
     public boolean isOfLoneFounder() {
         return version == 1 && members.size() == 1;
     }

@@ -58,7 +58,12 @@ public record RingDiff(Ring from, Ring to, List<Gain> gained) {
                         .anyMatch(owner -> changesZone(before, after, owner));
     }
 
-    /** If a zone loses a single owner, its old and new majorities still overlap. */
+    /**
+     * Whether the partition has fewer owners than before, or a zone that keeps some loses several. In the first case no
+     * new owner takes the place of one that leaves, so even one fewer may leave a write with less than W owners. Zones
+     * matter only for local quorums, which are majorities of one zone's owners: the old and the new ones still overlap
+     * if the zone loses a single owner.
+     */
     private static boolean shrinks(Ring before, Ring after, int partition) {
         List<NodeId> owners = after.owners(partition);
         return owners.size() < before.owners(partition).size()

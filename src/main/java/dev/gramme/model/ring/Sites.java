@@ -21,7 +21,7 @@ import java.util.TreeMap;
  */
 public record Sites(String zone, int roundTripMillis, SortedMap<NodeId, String> zones, boolean isConfirmed) {
 
-    public static final Sites ONE = new Sites("", 0, Collections.emptySortedMap(), false);
+    public static final Sites ONE = new Sites("", 0, Collections.emptySortedMap(), /* isConfirmed= */ false);
 
     /** @param configuredZone counts only while {@code self} is in no ring */
     public static Sites of(Topology topology, NodeId self, String configuredZone, int roundTripMillis) {
@@ -32,7 +32,7 @@ public record Sites(String zone, int roundTripMillis, SortedMap<NodeId, String> 
         for (Ring ring : List.of(topology.settled(), topology.latest(), topology.readRing())) {
             ring.members().forEach((id, member) -> zones.put(id, member.zone()));
         }
-        return new Sites(zones.getOrDefault(self, configuredZone), roundTripMillis, zones, false);
+        return new Sites(zones.getOrDefault(self, configuredZone), roundTripMillis, zones, /* isConfirmed= */ false);
     }
 
     public Sites confirmed(boolean whether) {

@@ -102,7 +102,10 @@ public record Topology(
         return target != null && RingDiff.regroups(settled, target, partition);
     }
 
-    /** Whether the transition takes the partition from a majority of its owners. */
+    /**
+     * Whether the transition takes the partition from a majority of its owners. Those that leave can then answer a read
+     * alone, and miss a write that has reached only new owners so far.
+     */
     public boolean losesMostOwners(int partition) {
         Ring target = target();
         return target != null
@@ -130,6 +133,8 @@ public record Topology(
     public boolean mayAnswerFor(NodeId node, int partition, long version) {
         Ring target = target();
         if (target != null && version == target.version()) {
+            // A node reads by the proposed ring only when it is READY, so this one should be at least LOCKED. If it is
+            // not, the others have gone on without it, and it may lack data.
             return phase != null && phase.isAtLeast(Phase.LOCKED) && target.owns(node, partition);
         }
         return version == settled.version() && settled.owns(node, partition);
@@ -270,6 +275,7 @@ public record Topology(
 
     /** Returns the nodes that the cluster must not forget, in order of id. */
     public SortedSet<NodeId> membersAndEvicted() {
+        // A member that only the proposed ring evicts is still in the settled one.
         if (!(settled.evicted() instanceof NodeId evicted)) {
             return members();
         }

@@ -13,7 +13,10 @@ package dev.gramme.model.version;
  */
 public final class ActorLine {
     private static final int STEP_BITS = 28;
-    /** Enough for some thousand steps. Versions from further back are so old that their times tell enough. */
+    /**
+     * Enough for some thousand steps. Actors that are further apart count as unrelated, and only the times of their
+     * versions tell which came first.
+     */
     private static final long MAX_DISTANCE = 1L << 40;
 
     private ActorLine() {}

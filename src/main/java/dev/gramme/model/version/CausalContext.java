@@ -136,6 +136,8 @@ public final class CausalContext {
 
     /** Whether this context covers everything that {@code other} covers. */
     public boolean covers(CausalContext other) {
+        // The other vector has an actor that this one lacks. No range makes up for that, because a range that begins at
+        // 1 would be part of the vector.
         if (other.actors.length > actors.length) {
             return false;
         }
@@ -263,6 +265,8 @@ public final class CausalContext {
 
     /** Removes only these dots. */
     public CausalContext withoutDots(Collection<Dot> removed) {
+        // A vector can't have a hole. So cut the actor's dots off before the removed one, and add the later ones back
+        // as ranges.
         CausalContext left = this;
         for (Dot dot : removed) {
             List<DotRange> all = new ArrayList<>(left.ranges);

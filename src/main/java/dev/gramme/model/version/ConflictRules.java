@@ -46,8 +46,8 @@ final class ConflictRules {
     }
 
     /**
-     * Drops versions whose write is known to be replaced. If none would be left, because one key was used for two
-     * writes, all stay.
+     * Drops versions whose write is known to be replaced. If none would be left, because one idempotency key was used
+     * for two writes, all stay.
      */
     static VersionSet dropReplaced(VersionSet state) {
         if (state.siblings().size() < 2 || state.replaced().isEmpty()) {

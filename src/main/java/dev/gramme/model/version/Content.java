@@ -70,11 +70,11 @@ public record Content(
     }
 
     public static Content value(Bytes value, String contentType) {
-        return new Content(false, value, contentType, new TreeMap<>(), Bytes.EMPTY);
+        return new Content(/* tombstone= */ false, value, contentType, new TreeMap<>(), Bytes.EMPTY);
     }
 
     public static Content delete() {
-        return new Content(true, Bytes.EMPTY, "", new TreeMap<>(), Bytes.EMPTY);
+        return new Content(/* tombstone= */ true, Bytes.EMPTY, "", new TreeMap<>(), Bytes.EMPTY);
     }
 
     /** Whether this is a {@link #DOCUMENT}, and not a client's value. */
@@ -109,7 +109,10 @@ public record Content(
                 : new Content(tombstone, value, contentType, metadata, idempotencyKey, millis);
     }
 
-    /** Returns 32 bits that differ for most other values and for a delete; never 0. */
+    /**
+     * Returns 32 bits that differ for most other values and for a delete. It is never 0, which a {@link ReplacedWrite}
+     * uses for an unknown value.
+     */
     int valueDigest() {
         int digest = isStub()
                 ? Stub.valueDigest(this)
@@ -134,13 +137,19 @@ public record Content(
         return others.hasNext() ? -1 : 0;
     }
 
-    /** An arbitrary total order that is the same on every node. */
+    /**
+     * A total order that is the same on every node, and decides between two copies of one version: the higher one
+     * stays. So the empty value of a stub must be lower than any other, and an earlier expiry lower than a renewed one.
+     */
     @Override
     public int compareTo(Content other) {
         return ORDER.compare(this, other);
     }
 
-    /** Whether the value has expired at {@code wallMillis}. A stub has expired at any time. */
+    /**
+     * Whether the value has expired at {@code wallMillis}. A stub has expired even by a clock that is behind, because
+     * it has no value left to show.
+     */
     public boolean isExpired(long wallMillis) {
         return expiresMillis != 0 && (expiresMillis <= wallMillis || isStub());
     }

@@ -10,6 +10,7 @@ public final class HybridLogicalClock {
     /** The margin for clock skew in backups and restores. Nodes before 0.6 follow readings that are this far ahead. */
     public static final long MAX_DRIFT_MILLIS = 3_600_000;
 
+    /** A reading that is further ahead of the wall clock is taken to come from a wrong clock. */
     private static final long MAX_LEAD_MILLIS = 60_000;
 
     static final int LOGICAL_BITS = 16;
@@ -41,6 +42,7 @@ public final class HybridLogicalClock {
     /** Moves the clock above the reading of another node. */
     public void observe(long time, long wallMillis) {
         if (!isTooFarAhead(time, wallMillis)) {
+            // As in tick(), a last reading that is far ahead dates from before the wall clock was set back.
             last = isTooFarAhead(last, wallMillis) ? time : Math.max(last, time);
         }
     }

@@ -19,7 +19,10 @@ public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
         UNKNOWN,
         /** No other member could confirm it. It dates writes and hides expired values, but removes nothing. */
         UNCONFIRMED,
-        /** Confirmed, but the machine's clock has since jumped to {@code latestMillis}, which may be far too late. */
+        /**
+         * Confirmed, but the machine's clock has since jumped to {@code latestMillis}, which may be far too late.
+         * {@code wallMillis} can still be relied on, but a time to live could last longer by the whole jump.
+         */
         JUMPED,
         CONFIRMED
     }

@@ -8,9 +8,9 @@ package dev.gramme.model.version;
  * that has purged refuses those with an older one. The package {@code protocol.tombstone} describes the protocol.
  *
  * <p>A fence begins with a time, which lets a restore tell whether a backup is recent enough. A purge forgets only
- * tombstones that were written before the time of its fence, and its fence is newer than any that its leader has heard
- * of. So every tombstone that was ever purged up to a fence is older than the time of that fence. That time may be a
- * little ahead of the clock.
+ * tombstones that were written before the time of its fence, and its fence is newer than any known to its
+ * <em>leader</em>, the node that runs the purge. So every tombstone that was ever purged up to a fence is older than
+ * the time of that fence. That time may be a little ahead of the clock.
  *
  * @param value the form in messages, files and JSON: seconds since 1970, followed by {@link #UNIQUE_BITS} bits
  */
@@ -18,12 +18,15 @@ public record PurgeFence(long value) {
     /** Older than any purge. It also stands for a fence that is unknown. */
     public static final PurgeFence NONE = new PurgeFence(0);
 
-    /** Newer than any purge. As a minimum it refuses every other fence; as that of a state it passes every minimum. */
+    /**
+     * Newer than any purge. A node that demands it refuses all data with a real fence, as a joining node does. Data or
+     * a request that carries it is never refused as outdated, and holds up no purge.
+     */
     public static final PurgeFence HIGHEST = new PurgeFence(Long.MAX_VALUE);
 
     /**
-     * The largest difference between two clocks of a cluster that backups allow for. Also, what was written so long ago
-     * is not only in a message or in a request in progress: it is on a disk, or lost.
+     * The largest difference between two clocks of a cluster that backups allow for. It also far exceeds the life of a
+     * message or a request, so a write of this age has either reached a disk or is lost.
      */
     public static final long CLOCK_MARGIN_MILLIS = HybridLogicalClock.MAX_DRIFT_MILLIS;
 
@@ -38,9 +41,10 @@ public record PurgeFence(long value) {
     }
 
     /**
-     * Returns the fence of a backup to which all members gave what they had, while none of them had purged what another
-     * one still held. Such a backup has every tombstone that was written at least the clock margin before it, and so
-     * all that a purge up to that time can remove. It may carry the fence of that time even if no purge has used it.
+     * Returns the fence of a complete backup: every member has contributed its data, and no purge was half done, with a
+     * tombstone gone at one member and still held by another. Such a backup has every tombstone that was written at
+     * least the clock margin before it, and so all that a purge up to that time can remove. It may carry the fence of
+     * that time even if no purge has used it.
      *
      * @param wallMillis the earliest time at which a member read its part, by that member's clock
      */
@@ -57,10 +61,10 @@ public record PurgeFence(long value) {
     }
 
     /**
-     * Returns the fence for the next purge round, if this is the newest one that the leader has heard of.
+     * Returns the fence for the next purge, if this is the newest one that the leader has heard of.
      *
-     * @param latestMillis when the latest tombstone was written that the round may purge
-     * @param mixed a well mixed number that differs for each round; its first bits become the unique part
+     * @param latestMillis when the latest tombstone was written that the purge may remove
+     * @param mixed a well mixed number that differs for each purge; its first bits become the unique part
      */
     public PurgeFence next(long latestMillis, long mixed) {
         long seconds = Math.max((value >> UNIQUE_BITS) + 1, Math.floorDiv(latestMillis, MILLIS_PER_SECOND) + 1);

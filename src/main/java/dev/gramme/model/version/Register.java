@@ -116,7 +116,10 @@ public record Register(
         return !isProposed(state) && !state.values().isEmpty();
     }
 
-    /** Whether no proposal is known to be in progress. */
+    /**
+     * Whether no proposal is known to be in progress. A promise above the accepted ballot shows that a proposer has
+     * begun one, which other owners may have accepted already.
+     */
     public boolean isAtRest() {
         return accepted.equals(promised);
     }

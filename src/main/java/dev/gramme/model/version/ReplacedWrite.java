@@ -1,7 +1,7 @@
 package dev.gramme.model.version;
 
 /**
- * The trace of a write whose version has been replaced: one entry of {@link ReplacedWrites}. If a retry of that write
+ * The memory of a write whose version has been replaced: one entry of {@link ReplacedWrites}. If a retry of that write
  * arrives late, the entry identifies it, so that it does not bring the old value back as a sibling.
  *
  * @param keyHash the {@linkplain #hash hash} of its idempotency key

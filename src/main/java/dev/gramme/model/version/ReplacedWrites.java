@@ -139,7 +139,10 @@ public final class ReplacedWrites {
         return kept.withResent(resent.newest(limit));
     }
 
-    /** Returns the hybrid logical time up to which {@code limit} entries may have pushed out others; 0 if fewer. */
+    /**
+     * Returns the hybrid logical time up to which writes may have been pushed out, if only {@code limit} entries are
+     * kept; 0 while there are fewer. {@link #find} may miss a write that was replaced before then.
+     */
     public long forgottenTime(int limit) {
         return size < limit ? 0 : time(size - limit);
     }
@@ -278,7 +281,7 @@ public final class ReplacedWrites {
     /**
      * Takes back recent entries of {@code before}. If the newest entry comes from a clock that was far ahead, they look
      * more than a day old in comparison, and the union has dropped them. With their own times they would be dropped
-     * again, so they are dated half a day before the newest.
+     * again, so they are dated half a day before the newest, one tick apart to keep their order.
      */
     ReplacedWrites keepingRecent(ReplacedWrites before, long nowMillis) {
         long margin = HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS / 2);

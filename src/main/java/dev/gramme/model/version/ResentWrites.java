@@ -57,14 +57,14 @@ public record ResentWrites(List<Entry> entries) {
     ResentWrites with(ReplacedWrite write) {
         return entries.stream().anyMatch(entry -> entry.write.keyHash() == write.keyHash())
                 ? this
-                : of(Stream.concat(entries.stream(), Stream.of(new Entry(write, false))));
+                : of(Stream.concat(entries.stream(), Stream.of(new Entry(write, /* isReplaced= */ false))));
     }
 
     /** @param isReplaced takes the hash of an idempotency key */
     ResentWrites notingReplaced(LongPredicate isReplaced) {
         return union(new ResentWrites(entries.stream()
                 .filter(entry -> !entry.isReplaced && isReplaced.test(entry.write.keyHash()))
-                .map(entry -> new Entry(entry.write, true))
+                .map(entry -> new Entry(entry.write, /* isReplaced= */ true))
                 .toList()));
     }
 

@@ -5,7 +5,8 @@ package dev.gramme.model.version;
  * {@link #DEFAULT}; the simulator shrinks the limits, equally on all nodes, so that keys forget within a run.
  *
  * @param strongMillis a strong key remembers every request for this long
- * @param freshMillis a strong write of up to this age is never too late, also for a proposer of an older version
+ * @param freshMillis a strong write of up to this age is <em>fresh</em>: its key still remembers any earlier attempt. A
+ *     proposer of an older version can't tell a write's age, and is sent only fresh ones
  * @param skewMillis the largest difference between the times of two members
  * @param strongRequests a strong key remembers this many requests for a day
  * @param replacedWrites a key with siblings or last-write-wins remembers this many replaced writes for a day
@@ -35,7 +36,10 @@ public record RetryWindow(
         return Math.ceilDiv(strongMillis, 1_000);
     }
 
-    /** After a pause this long, a strong key may forget a write that waited in a socket, and so looks fresh. */
+    /**
+     * The shortest stall of a node that endangers strong writes. A write that has waited in the node's socket for this
+     * long looks fresh when it is read, although its key may have forgotten an earlier attempt.
+     */
     public int longPauseMillis() {
         return strongMillis - freshMillis;
     }

@@ -87,6 +87,7 @@ public final class Stub {
         }
         long bytes = content.value().size();
         for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+            // The stub keeps a word each for the name and the value, so only the rest is saved.
             bytes += entry.getKey().length() + entry.getValue().length() - 2 * WORD_CHARS;
         }
         return bytes >= MIN_BYTES;

@@ -23,7 +23,7 @@ public record Version(Dot dot, long time, Content content, boolean contiguous) {
 
     /** A version whose actor may have written others before it that the writer had not seen. */
     public Version(Dot dot, long time, Content content) {
-        this(dot, time, content, false);
+        this(dot, time, content, /* contiguous= */ false);
     }
 
     /**

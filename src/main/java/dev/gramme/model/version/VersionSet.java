@@ -166,6 +166,7 @@ public record VersionSet(
      */
     public VersionSet mergeAndRemember(VersionSet other) {
         VersionSet merged = merge(other);
+        // A strong key remembers its requests in its register instead.
         return merged.register != null
                 ? merged
                 : merged.rememberingReplaced(this).rememberingReplaced(other);
@@ -318,6 +319,8 @@ public record VersionSet(
     }
 
     private static boolean areAltered(Version one, Version other) {
+        // Only one owner has replaced the expired value by a stub, which is no damage. Compare the checksums, by making
+        // a stub of the other copy too.
         if (one.content().isStub() != other.content().isStub()) {
             return !Stub.of(one).isRenewalOf(Stub.of(other));
         }
@@ -393,6 +396,7 @@ public record VersionSet(
         ReplacedWrites more = replaced;
         for (Version gone : dropped) {
             Bytes key = gone.content().idempotencyKey();
+            // A write that replaces its own earlier version is still current, and must not count as replaced.
             if (!key.isEmpty() && !isSameWrite(gone, version)) {
                 more = more.with(ReplacedWrite.of(gone, version.time()));
             }

@@ -20,7 +20,7 @@ public enum Visibility {
      * {@link #UNCERTAIN} if any sibling other than a stub has an expiry.
      */
     public static Visibility of(VersionSet state) {
-        return of(state, 0);
+        return of(state, /* wallMillis= */ 0);
     }
 
     /**

@@ -77,15 +77,19 @@ final class BackupScans {
         }
     }
 
-    /** Collects the keys without a sort key. After many records it ends with one, behind which the next page begins. */
+    /**
+     * Collects the keys without a sort key, and skips records. A partition may have millions of those, so after many
+     * the page takes one record and ends. That bounds its work, and tells the next page where to begin.
+     */
     static final class Plain implements PartitionScan.PageBuilder<ReplicaStore.Page> {
+        /** Each skipped record counts as this much of a page. */
         private static final int SKIPPED_BYTES = 64;
 
         private final StatePageBuilder page;
         private int skipsLeft;
 
         Plain(int maxBytes) {
-            this.page = new StatePageBuilder(null, maxBytes, ENTRY_BYTES);
+            this.page = new StatePageBuilder(/* until= */ null, maxBytes, ENTRY_BYTES);
             this.skipsLeft = maxBytes / SKIPPED_BYTES;
         }
 
@@ -145,8 +149,9 @@ final class BackupScans {
         }
 
         private boolean copyPage(RecentStates memtable) {
-            StatePageBuilder page = new StatePageBuilder(null, maxBytes, ENTRY_BYTES);
-            for (PackedMap.Entry name : memtable.rowKeysByName().entries(from, false, PackedMap.WHOLE)) {
+            StatePageBuilder page = new StatePageBuilder(/* until= */ null, maxBytes, ENTRY_BYTES);
+            for (PackedMap.Entry name :
+                    memtable.rowKeysByName().entries(from, /* backwards= */ false, PackedMap.WHOLE)) {
                 if (page.isFull()) {
                     return false;
                 }
@@ -163,12 +168,12 @@ final class BackupScans {
         @Override
         public ReplicaStore.Page with(@Nullable Snapshot file) {
             EntryCursor cursor = file == null ? EntryCursor.EMPTY : file.cursor(Section.RECORDS.key(from), false);
-            StatePageBuilder page = new StatePageBuilder(null, maxBytes, ENTRY_BYTES);
+            StatePageBuilder page = new StatePageBuilder(/* until= */ null, maxBytes, ENTRY_BYTES);
             SstableEntry stored = cursor.next();
             int taken = 0;
             while (taken < recent.size() || stored != null) {
                 if (page.isFull()) {
-                    return page.build(false);
+                    return page.build(/* complete= */ false);
                 }
                 int order = order(taken, stored);
                 if (order <= 0) {

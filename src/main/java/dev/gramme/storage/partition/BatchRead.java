@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * to read them again.
  */
 final class BatchRead implements SearchedPartition {
-    /** More would evict the first ones from a small cache. */
+    /**
+     * Limits {@link #fetchAll}, because more would evict the first states from a small cache. A search limits its own
+     * reads.
+     */
     private static final int MAX_FETCHED_BYTES = 1 << 20;
 
     private final RecentStates memtable;
@@ -50,42 +53,47 @@ final class BatchRead implements SearchedPartition {
 
     @Override
     public Iterator<Recent> recentByToken(byte[] firstRowKey) {
-        return recent(
-                memtable.byToken().entries(firstRowKey, false, MemtableEntry.HEADER_BYTES),
+        return lazily(
+                // A VISIBLE state has only values that never expire, so it is never due for a purge or a stub. Null
+                // says so, and saves decoding it. Any state with an expiry is UNCERTAIN or HIDDEN, and is read.
+                memtable.byToken().entries(firstRowKey, /* backwards= */ false, MemtableEntry.HEADER_BYTES),
                 header -> new MemtableEntry(header.value()).visibility() == Visibility.VISIBLE
                         ? null
-                        : recent(header.key()));
+                        : inMemtable(header.key()));
     }
 
     @Override
     public Iterator<Recent> recentByName(byte[] firstName, boolean withSortKey) {
+        // An item's time to live is an attribute within its value, so here visible states must be read too.
         PackedMap names = withSortKey ? memtable.rowKeysByName() : memtable.keysByName();
-        return recent(
-                names.entries(firstName, false, PackedMap.WHOLE), name -> recent(RecentStates.rowKeyIn(name.value())));
+        return lazily(
+                names.entries(firstName, false, PackedMap.WHOLE),
+                name -> inMemtable(RecentStates.rowKeyIn(name.value())));
     }
 
-    private static Iterator<Recent> recent(
+    private static Iterator<Recent> lazily(
             Iterable<PackedMap.Entry> entries, Function<PackedMap.Entry, @Nullable VersionSet> state) {
         return StreamSupport.stream(entries.spliterator(), false)
                 .map(entry -> new Recent(entry.key(), () -> state.apply(entry)))
                 .iterator();
     }
 
-    private @Nullable VersionSet recent(byte[] rowKey) {
+    /** Returns null if the memtable does not have the key. */
+    private @Nullable VersionSet inMemtable(byte[] rowKey) {
         MemtableEntry newest = memtable.get(rowKey, PackedMap.WHOLE);
         return newest == null ? null : newest.state();
     }
 
     @Override
     public VersionSet read(byte[] rowKey, long wallMillis) {
-        if (recent(rowKey) instanceof VersionSet newest) {
+        if (inMemtable(rowKey) instanceof VersionSet newest) {
             return newest;
         }
         SstableEntry entry = fetch(rowKey);
         return file == null || entry == null ? VersionSet.EMPTY : file.stateOrStubs(entry, wallMillis);
     }
 
-    /** Reads the keys only for {@link #keep}, which it returns. */
+    /** Reads the keys' states from the file. The partition's loop runs the result, which puts them into its cache. */
     Runnable fetchAll(List<Key> keys) {
         for (int i = 0; i < keys.size() && fetchedBytes < MAX_FETCHED_BYTES; i++) {
             fetch(StateKeys.of(keys.get(i)));
@@ -95,6 +103,8 @@ final class BatchRead implements SearchedPartition {
 
     private @Nullable SstableEntry fetch(byte[] rowKey) {
         SstableEntry entry = lookups == null ? null : lookups.find(rowKey);
+        // Only a PLAIN entry is a whole state in the form that the cache holds. The others lack their large values, or
+        // have an old encoding.
         if (entry != null && entry.kind() == SstableEntry.Kind.PLAIN) {
             fetched.add(Map.entry(rowKey, new MemtableEntry(entry.value())));
             fetchedBytes += entry.value().length;

@@ -61,6 +61,7 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
 
     @Override
     public BucketPage with(@Nullable Snapshot file) {
+        // This runs again if reading the file has failed.
         bytesRead = 0;
         SortedMap<String, BucketPage.BucketSize> stored = new TreeMap<>();
         recent.keySet().forEach(bucket -> stored.put(bucket, new BucketPage.BucketSize(bucket, 0, 0)));
@@ -109,6 +110,7 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
             }
         }
         long keys = Math.max(0, Math.round(stored.keys() + written.share(newest.count) - replaced.share(newest.count)));
+        // The bytes are the remaining keys times the average size of all stored and recent values.
         double counted = stored.keys() + written.share(newest.count);
         double bytes = stored.bytes() + (double) written.bytes * newest.count / Math.max(1, written.looked);
         return new BucketPage.BucketSize(stored.bucket(), keys, counted == 0 ? 0 : Math.round(keys * bytes / counted));

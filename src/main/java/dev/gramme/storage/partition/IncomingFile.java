@@ -59,6 +59,7 @@ final class IncomingFile implements FileTransferStore.Incoming {
     @Override
     public void add(FileTransferStore.Piece piece) {
         try {
+            // The installation will copy this node's own states into the received file, so leave room for them.
             requireRoom(files.known().bytes(partition));
             if (contents == null) {
                 rewrite = new FileRewrite(path, files.context());
@@ -142,7 +143,7 @@ final class IncomingFile implements FileTransferStore.Incoming {
             if (!states.isWritable()) {
                 throw new IOException("the node takes no writes now");
             }
-            requireRoom(0);
+            requireRoom(/* bytes= */ 0);
             files.writer().install(partition, path, fileVersion);
         }
     }

@@ -32,7 +32,7 @@ final class LayeredReader {
         this.memtables = memtables;
     }
 
-    /** @param begin copies what the read needs of the memtable */
+    /** Runs a read in two halves: {@code begin} copies what it needs of the memtable, and its result adds the file. */
     <P> P read(int partition, Function<Layer, LayeredRead<P>> begin) {
         PartitionMemtable memtable = memtables[partition];
         while (true) {
@@ -41,6 +41,7 @@ final class LayeredReader {
             // at least one of them.
             LayeredRead<P> read = begin.apply(top);
             if (!top.hidesFile()) {
+                // The query returns null if the partition has no file. The read then ends with the memtable alone.
                 P found = files.query(partition, read::with);
                 return found == null ? read.with(null) : found;
             }
@@ -52,7 +53,10 @@ final class LayeredReader {
         }
     }
 
-    /** Runs a read that looks at the memtable after the file, and repeats it if a flush has come in between. */
+    /**
+     * As {@link #read}, for a search that copies nothing at first, and looks at the memtable only after the file. It
+     * would miss a state that a flush moves in between, so it is repeated if the file's revision has changed.
+     */
     <P> P search(int partition, Function<RecentStates, LayeredRead<P>> begin) {
         while (true) {
             int revision = files.known().revision(partition);
@@ -79,6 +83,8 @@ final class LayeredReader {
         long gapBytes = files.context().settings().memory().gapBytes() / memtables.length;
         int revision = files.known().revision(partition);
         Layer top = memtables[partition].top();
+        // The page may skip cached ranges of deleted names (gaps), and finds new ones. Each partition has an equal
+        // share of the memory for them.
         try (Gaps.Visit visit = top.states().gaps().visit(files.known().losses(partition), gapBytes)) {
             LayeredRead<KeyPage> read = file -> {
                 KeyPageScan scan = new KeyPageScan(
@@ -92,6 +98,7 @@ final class LayeredReader {
             if (revision != files.known().revision(partition) || top != memtables[partition].top()) {
                 return null;
             }
+            // No flush or drop has hidden a name from the page, so the gaps that it has found may be cached.
             visit.commit();
             return page;
         }
@@ -101,7 +108,10 @@ final class LayeredReader {
         return listedEntries.sum();
     }
 
-    /** Returns a removal if the key is absent, and only the header of a stored state above {@code maxBytes}. */
+    /**
+     * Returns the key's entry, which is a removal if the key is absent. Of a state in the file that is larger than
+     * {@code maxBytes}, it returns only the header.
+     */
     MemtableEntry entry(int partition, Key key, int maxBytes) {
         byte[] rowKey = StateKeys.of(key);
         return read(partition, layer -> {
@@ -113,6 +123,7 @@ final class LayeredReader {
         });
     }
 
+    /** Reads a key from a damaged file, and returns what a salvage of the file would keep of it. */
     VersionSet intactState(int partition, Key key) {
         byte[] rowKey = StateKeys.of(key);
         return read(partition, layer -> {

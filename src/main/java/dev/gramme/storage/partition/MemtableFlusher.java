@@ -36,7 +36,7 @@ public final class MemtableFlusher {
     /** By partition, the purged fence of what its file holds. */
     private final AtomicLongArray flushedFences;
     /** By partition, the purged fence in the checkpoint file on the disk. */
-    private final AtomicLongArray markedFences;
+    private final AtomicLongArray checkpointedFences;
 
     /** The partitions whose files the last checkpoints could not use. */
     private final Set<Integer> unavailable = ConcurrentHashMap.newKeySet();
@@ -50,10 +50,10 @@ public final class MemtableFlusher {
         this.flushLocks = new Object[memtables.length];
         Arrays.setAll(flushLocks, partition -> new Object());
         this.flushedFences = new AtomicLongArray(memtables.length);
-        this.markedFences = new AtomicLongArray(memtables.length);
+        this.checkpointedFences = new AtomicLongArray(memtables.length);
         purgedFences.forEach((partition, fence) -> {
             flushedFences.set(partition, fence.value());
-            markedFences.set(partition, fence.value());
+            checkpointedFences.set(partition, fence.value());
         });
         // Loads the classes now. Later, without a free file descriptor, the JVM could not open their jar.
         repeat(0, (logEntry, done) -> false);
@@ -171,7 +171,7 @@ public final class MemtableFlusher {
         PurgeFence purgedFence = layer.purgedFence();
         // A purge has come since the checkpoint file was written. The partition's file must not forget the purged keys
         // yet, so wait until the checkpoint file has the fence.
-        if (!layer.hidesFile() && purgedFence.isNewerThan(PurgeFence.of(markedFences.get(partition)))) {
+        if (!layer.hidesFile() && purgedFence.isNewerThan(PurgeFence.of(checkpointedFences.get(partition)))) {
             return false;
         }
         if (layer.quarantinesFile()) {
@@ -181,6 +181,8 @@ public final class MemtableFlusher {
         }
         int losses = files.known().losses(partition);
         write(partition, frozen);
+        // If another drop has come during the flush, it hides the new file too, and a later checkpoint must remove
+        // that.
         if (layer.hidesFile() && !memtable.completeDrop(layer)) {
             return false;
         }
@@ -249,7 +251,7 @@ public final class MemtableFlusher {
     /** The checkpoint file on the disk has these {@link #purgedFences}. */
     public void checkpointed(SortedMap<Integer, PurgeFence> fences) {
         for (int partition = 0; partition < memtables.length; partition++) {
-            markedFences.set(
+            checkpointedFences.set(
                     partition, fences.getOrDefault(partition, PurgeFence.NONE).value());
         }
     }
@@ -260,6 +262,6 @@ public final class MemtableFlusher {
      */
     public boolean needsCheckpoint(int partition) {
         Layer layer = memtables[partition].top();
-        return !layer.hidesFile() && layer.purgedFence().isNewerThan(PurgeFence.of(markedFences.get(partition)));
+        return !layer.hidesFile() && layer.purgedFence().isNewerThan(PurgeFence.of(checkpointedFences.get(partition)));
     }
 }

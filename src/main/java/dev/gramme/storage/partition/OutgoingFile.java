@@ -68,6 +68,7 @@ final class OutgoingFile implements FileTransferStore.Outgoing {
         StorageContext context = files.context();
         long room = context.disk().usableBytes(context.directory().root())
                 - 2 * context.settings().logFloorBytes();
+        // An empty memtable needs no flush, and passes however full the disk is.
         if (flusher.bytes(partition) > Math.max(0, room)) {
             throw new IOException("the disk is full");
         }

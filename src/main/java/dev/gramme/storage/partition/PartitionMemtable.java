@@ -99,7 +99,7 @@ public final class PartitionMemtable {
      */
     PartitionMemtable(Cells memory, PurgeFence purgedFence) {
         this.memory = memory;
-        this.top = newLayer(null, purgedFence);
+        this.top = newLayer(/* drop= */ null, purgedFence);
     }
 
     private Layer newLayer(@Nullable Drop drop, PurgeFence purgedFence) {
@@ -166,6 +166,7 @@ public final class PartitionMemtable {
     /** Removes the states of {@code layer} that were set up to that sequence number. */
     void remove(Layer layer, long sequenceNumber) {
         for (PackedMap.Entry entry : layer.states.byToken().entries(/* maxBytes= */ 0)) {
+            // Locks for one key at a time, so that the loop's writes need not wait for the whole pass.
             synchronized (this) {
                 layer.states.remove(entry.key(), sequenceNumber);
                 countBytes();
@@ -271,7 +272,7 @@ public final class PartitionMemtable {
         if (layer.drop != null) {
             forgetBelow(layer.drop);
         }
-        top = new Layer(layer.states, null, layer.highestPurgedFence);
+        top = new Layer(layer.states, /* drop= */ null, layer.highestPurgedFence);
         countBytes();
         return true;
     }

@@ -43,7 +43,7 @@ final class PartitionScan<P> implements LayeredRead<P> {
     interface PageBuilder<P> {
         /** Opens the file's entries by token. Those that are not wanted may be missing or outdated. */
         default EntryCursor entriesOf(Snapshot file, byte[] firstRowKey) {
-            return file.cursor(Section.STATES.key(firstRowKey), false);
+            return file.cursor(Section.STATES.key(firstRowKey), /* backwards= */ false);
         }
 
         boolean isFull();
@@ -69,9 +69,9 @@ final class PartitionScan<P> implements LayeredRead<P> {
     static <P> PartitionScan<P> of(RecentStates memtable, @Nullable Key after, Supplier<PageBuilder<P>> newPage) {
         List<Recent> recent = new ArrayList<>();
         PageBuilder<P> page = newPage.get();
-        for (PackedMap.Entry next : memtable.byToken().entries(first(after), false, PackedMap.WHOLE)) {
+        for (PackedMap.Entry next : memtable.byToken().entries(first(after), /* backwards= */ false, PackedMap.WHOLE)) {
             if (page.isFull()) {
-                return new PartitionScan<>(recent, false, after, newPage);
+                return new PartitionScan<>(recent, /* recentComplete= */ false, after, newPage);
             }
             Key key = StateKeys.key(next.key());
             if (page.endsBefore(key)) {
@@ -81,7 +81,7 @@ final class PartitionScan<P> implements LayeredRead<P> {
             recent.add(new Recent(key, entry));
             page.add(key, entry);
         }
-        return new PartitionScan<>(recent, true, after, newPage);
+        return new PartitionScan<>(recent, /* recentComplete= */ true, after, newPage);
     }
 
     private static byte[] first(@Nullable Key after) {
@@ -94,9 +94,11 @@ final class PartitionScan<P> implements LayeredRead<P> {
         EntryCursor cursor = file == null ? EntryCursor.EMPTY : page.entriesOf(file, first(after));
         Stored stored = next(cursor, page);
         int taken = 0;
+        // If the copy of the memtable was cut short, it fills a page by itself. So the page never goes beyond the last
+        // copied key, where the file's entries could be outdated.
         while (taken < recent.size() || stored != null) {
             if (page.isFull()) {
-                return page.build(false);
+                return page.build(/* complete= */ false);
             }
             int order = order(taken, stored);
             if (order <= 0) {

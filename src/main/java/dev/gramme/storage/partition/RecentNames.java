@@ -36,6 +36,7 @@ final class RecentNames implements NameSource {
 
     @Override
     public byte @Nullable [] next(byte[] position) {
+        // The page mostly moves on by one name, so try a single step before a new search.
         if (entries != null && isBehind(position)) {
             step(entries);
         }
@@ -63,6 +64,8 @@ final class RecentNames implements NameSource {
         }
         byte[] rowKey = RecentStates.rowKeyIn(current.value());
         MemtableEntry entry = withStates ? whole(rowKey) : memtable.get(rowKey, MemtableEntry.HEADER_BYTES);
+        // The header can't tell whether the key is listed, for example because a value may have expired. The page will
+        // need the state.
         if (entry != null && !withStates && entry.visibility() == Visibility.UNCERTAIN) {
             entry = whole(rowKey);
         }

@@ -68,7 +68,9 @@ final class RecentStates {
         return rowKeysByName;
     }
 
-    /** The gaps in what readers see through this layer, including the file. */
+    /**
+     * The ranges of deleted names that listings may skip, in what readers see through this layer, including the file.
+     */
     Gaps gaps() {
         return gaps;
     }
@@ -111,6 +113,7 @@ final class RecentStates {
             }
             namesOf(rowKey).put(IndexKeys.ofRowKey(rowKey), value.array());
         }
+        // The key may have a value now, so listings must no longer skip it as part of a cached range of deleted names.
         if (entry.visibility() != Visibility.HIDDEN) {
             gaps.written(rowKey);
         }
@@ -213,7 +216,8 @@ final class RecentStates {
                     PackedMap names = withSortKey ? rowKeysByName : keysByName;
                     return map(names.entries(PackedMap.WHOLE), name -> {
                         lastNote = name.value();
-                        // A name is put only when its key enters the layer.
+                        // A name is put only when its key enters the layer, so an old name proves that the key is among
+                        // the frozen ones. Only the sequence number of keysByName was noted.
                         isLastNameFrozen = !withSortKey && name.sequenceNumber() <= namesSequenceNumber;
                         lastByName = rowKeyIn(lastNote);
                         return lastByName;
@@ -222,6 +226,8 @@ final class RecentStates {
 
                 @Override
                 public @Nullable MemtableEntry get(byte[] rowKey, int maxBytes) {
+                    // The iterator's copy will do if it is from before the freeze, and has enough bytes: as many as are
+                    // wanted, or fewer than were asked for, which means all.
                     if (lastByToken instanceof PackedMap.Entry last
                             && last.sequenceNumber() <= sequenceNumber
                             && (maxBytes <= lastReadAheadBytes || last.value().length < lastReadAheadBytes)
@@ -229,6 +235,7 @@ final class RecentStates {
                         return new MemtableEntry(last.value());
                     }
                     byte[] entry = byToken.getUpTo(sequenceNumber, rowKey, maxBytes);
+                    // If the key was written again since the freeze, its frozen state was saved before that.
                     entry = entry == null ? overwritten.get(rowKey, maxBytes) : entry;
                     return entry == null ? null : new MemtableEntry(entry);
                 }

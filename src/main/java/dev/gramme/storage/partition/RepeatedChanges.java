@@ -45,7 +45,8 @@ final class RepeatedChanges {
         if (layer.hidesFile()) {
             return false;
         }
-        Iterator<PackedMap.Entry> keys = layer.states().byToken().entries(0).iterator();
+        Iterator<PackedMap.Entry> keys =
+                layer.states().byToken().entries(/* maxBytes= */ 0).iterator();
         boolean isDurable;
         do {
             CompletableFuture<PersistCallback.Outcome> answer = new CompletableFuture<>();

@@ -82,6 +82,7 @@ final class StateCache {
     /** Returns the state's digest, without computing it if this very object was used last. */
     @SuppressWarnings("ReferenceEquality")
     long digestOf(VersionSet state) {
+        // 0 only marks an absent key, and is not the digest of its empty state.
         return last != null && last.state == state && last.digest != 0 ? last.digest : StateDigest.of(state);
     }
 

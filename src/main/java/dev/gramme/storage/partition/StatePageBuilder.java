@@ -37,6 +37,8 @@ final class StatePageBuilder implements PartitionScan.PageBuilder<Page> {
     /** An incremental backup fetches each changed key by a scan of its token, which should cost no more than a get. */
     @Override
     public EntryCursor entriesOf(Snapshot file, byte[] firstRowKey) {
+        // If the range ends within its first token, only the SSTables that may have this token are read. A scan from
+        // the start of the partition has an empty row key, without a token.
         return firstRowKey.length >= Long.BYTES && endsBefore(Key.positionBefore(StateKeys.token(firstRowKey) + 1))
                 ? file.statesOfToken(firstRowKey)
                 : PartitionScan.PageBuilder.super.entriesOf(file, firstRowKey);

@@ -55,7 +55,7 @@ public final class StateStore implements ReplicaStore {
     private final StoredMerkleTrees trees;
     private final StateUpdater updater;
     private final MemtableFlusher flusher;
-    private final TransferredFiles bulk;
+    private final TransferredFiles transfers;
     private final PromisedFences promisedFences;
     private final PromisedFences restoreFences;
 
@@ -85,12 +85,12 @@ public final class StateStore implements ReplicaStore {
         this.trees = new StoredMerkleTrees(this, files, memtables, settings.loops());
         this.updater = new StateUpdater(this, files, memtables, caches, trees);
         this.flusher = new MemtableFlusher(files, memtables, checkpointFile.purgedFences());
-        this.bulk = new TransferredFiles(this, files);
+        this.transfers = new TransferredFiles(this, files);
     }
 
     @Override
     public TransferredFiles fileTransfers() {
-        return bulk;
+        return transfers;
     }
 
     @Override
@@ -161,6 +161,8 @@ public final class StateStore implements ReplicaStore {
             return true;
         }
         Layer top = memtables[partition].top();
+        // The partition was dropped. Another thread may undo that at any moment, which empties the cache and makes the
+        // read need the file.
         if (top.hidesFile()) {
             return false;
         }
@@ -346,7 +348,8 @@ public final class StateStore implements ReplicaStore {
     @Override
     public boolean holds(int partition) {
         Layer top = memtables[partition].top();
-        return bulk.isInstalling(partition)
+        // A received file may appear at any moment, so its partition must not pass for empty.
+        return transfers.isInstalling(partition)
                 || !top.states().byToken().isEmpty()
                 || (!top.hidesFile() && files.known().has(partition));
     }
@@ -375,7 +378,10 @@ public final class StateStore implements ReplicaStore {
         }
     }
 
-    /** As {@link #read}, for the replay of the log. It treats a damaged file as if its salvage had ended. */
+    /**
+     * As {@link #read}, for the replay of the log, which needs the earlier state to apply a logged delta. If the file
+     * is damaged and its salvage waits for the end of the replay, this returns what the salvage will keep.
+     */
     public VersionSet readBase(int partition, Key key) {
         return files.quarantine().isDeferred(partition) ? reader.intactState(partition, key) : read(partition, key);
     }

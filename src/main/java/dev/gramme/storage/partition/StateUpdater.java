@@ -52,7 +52,11 @@ public final class StateUpdater {
         this.drops = new AtomicIntegerArray(memtables.length);
     }
 
-    /** Estimates how many bytes in the files much smaller states have replaced since the start. From any thread. */
+    /**
+     * Estimates how many bytes in the files have become garbage since the start, because much smaller states, such as
+     * tombstones, have replaced them. These hardly fill the memtables, so this figure triggers the checkpoint after
+     * which the space can be freed. From any thread.
+     */
     public long shrunkBytes() {
         return shrunkBytes.sum();
     }
@@ -105,6 +109,7 @@ public final class StateUpdater {
      * cached, so only the stub tells how much space that frees.
      */
     private static long bytesOfStubbedValues(MemtableEntry entry) {
+        // In a HIDDEN entry, any sibling that is no tombstone is a stub.
         return entry.visibility() != Visibility.HIDDEN
                 ? 0
                 : entry.state().values().stream()

@@ -36,7 +36,9 @@ import org.jspecify.annotations.Nullable;
 public final class StoredMerkleTrees implements MerkleTrees {
     public static final int MAX_LOADED = 512;
 
-    /** So many trees make an array that is too large for the native garbage collector to copy. */
+    /**
+     * Trees are allocated this many at a time, in an array so large that the native garbage collector never copies it.
+     */
     private static final int TREES_PER_ARRAY = 8;
 
     /**
@@ -99,6 +101,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
         }
     }
 
+    /** Builds a tree on another thread and discards it, so that the loop's {@link #build} finds the blocks cached. */
     @Override
     public boolean prefetch(int partition) {
         return !states.hidesFile(partition)
@@ -114,6 +117,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
     /** Copies a tree into a pooled one, which is reused after {@link #unload}. */
     private MerkleTree keep(MerkleTree built) {
         MerkleTree kept = spare.poll();
+        // Other loops may take all the new trees first.
         while (kept == null) {
             spare.addAll(MerkleTree.inOneArray(TREES_PER_ARRAY));
             kept = spare.poll();

@@ -85,6 +85,8 @@ public final class TransferredFiles implements FileTransferStore {
      */
     synchronized boolean clearLog(int partition, int generation) {
         for (int i = 0; i < CHECKPOINT_ATTEMPTS && checkpointedGenerations[partition] < generation; i++) {
+            // Note the generations of all partitions, so that one checkpoint serves their transfers too. Note them
+            // first, because it may not cover a drop that comes while it runs.
             int[] before = IntStream.range(0, checkpointedGenerations.length)
                     .map(states::generation)
                     .toArray();
@@ -92,6 +94,7 @@ public final class TransferredFiles implements FileTransferStore {
                 checkpointedGenerations = before;
             }
         }
+        // A higher one means that the partition was dropped or has lost data again, which voids the transfer.
         return checkpointedGenerations[partition] == generation;
     }
 

@@ -6,6 +6,12 @@
  * writes the memtables to the files ({@link MemtableFlusher}); a state leaves the memtable only when the file that has
  * it is fsynced.
  *
+ * <p><b>Terms.</b> <em>Recent</em> means in the memtable. A <em>row key</em> is a key in its stored form, which begins
+ * with its token. A <em>removal</em> is the entry that a purge leaves: unlike a tombstone, it says that the key has no
+ * state at all. Other threads change a file while its loop runs, and two counters reveal that. The file's
+ * <em>revision</em> changes with its states, and is odd during a flush and even, or <em>settled</em>, otherwise. Its
+ * <em>losses</em> count the changes that invalidate the loop's caches: damage, or the arrival of a transferred file.
+ *
  * <p><b>Merkle trees.</b> Keys are stored in token order, each with the digest of its state. The leaves of the tree
  * over them are stored in the same {@linkplain dev.gramme.storage.sstable SSTables} as the keys, so they are correct
  * after any crash. {@link StoredMerkleTrees} combines them with the memtable, so that a tree covers exactly what

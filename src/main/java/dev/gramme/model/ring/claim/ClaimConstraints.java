@@ -53,6 +53,7 @@ final class ClaimConstraints {
         for (int zone : zoneOf) {
             size[zone]++;
         }
+        // Find the lowest limit of owners per zone with which the zones together can fill a partition.
         int level = 1;
         while (ownersAtLevel(size, level) < width) {
             level++;
@@ -155,6 +156,7 @@ final class ClaimConstraints {
             List<Integer> newOwners = new ArrayList<>();
             for (int node : owners[p]) {
                 int place = indexIn(current[p], node);
+                // If N was lowered, an owner's old position may be gone, and it takes a free one like a new owner.
                 if (place >= 0 && place < list.length) {
                     list[place] = node;
                 } else {

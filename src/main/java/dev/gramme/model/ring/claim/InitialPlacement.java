@@ -100,6 +100,8 @@ final class InitialPlacement {
         double sum = 0;
         for (int other : list) {
             if (other == node) {
+                // The node owns the previous partition too. That counts as a meeting, so that adjacent partitions tend
+                // to have different owners.
                 sum += 1;
             } else if (other >= 0) {
                 // Each place of this node meets the owners of three partitions: its own and the two adjacent ones.

@@ -60,7 +60,8 @@ final class MinimumCostFlow {
     }
 
     /**
-     * Sends one unit over an edge before {@link #maximise}. Use it only for complete paths, and for edges without cost.
+     * Sends one unit over an edge before {@link #maximise}. Use it only for complete paths, and for edges without cost:
+     * the search for cheapest paths requires that the flow so far is the cheapest of its size.
      */
     void push(int edge) {
         if (residual[edge] == 0 || cost[edge] != 0) {
@@ -72,6 +73,7 @@ final class MinimumCostFlow {
 
     /**
      * Adds one to the capacity of an edge. After {@link #maximise}, this is allowed only in a network without costs.
+     * Otherwise the flow so far might no longer be the cheapest of its size.
      */
     void increaseCapacity(int edge) {
         residual[edge]++;
@@ -121,6 +123,8 @@ final class MinimumCostFlow {
             return false;
         }
         for (int v = 0; v < potential.length; v++) {
+            // The search has stopped at the sink, so longer distances are not final. Capping them keeps all reduced
+            // costs from becoming negative, as Dijkstra's algorithm requires.
             potential[v] += Math.min(distance[v], distance[sink]);
         }
         return true;
@@ -131,7 +135,8 @@ final class MinimumCostFlow {
     }
 
     /**
-     * Ranks the vertices by their distance from the source along free steps. Returns whether the sink can be reached.
+     * Ranks the vertices by their distance from the source, along edges that have capacity left and a reduced cost of
+     * 0. Returns whether the sink can be reached.
      */
     private boolean rankByDistance(int source, int sink, int[] level) {
         Arrays.fill(level, INFINITE);

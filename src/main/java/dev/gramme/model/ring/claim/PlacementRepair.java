@@ -83,7 +83,7 @@ final class PlacementRepair {
      */
     private void addPlaces(int[][] desired) {
         for (int node = 0; node < constraints.nodes(); node++) {
-            fromSource[node] = flow.edge(SOURCE, vertex(node), quota[node], 0);
+            fromSource[node] = flow.edge(SOURCE, vertex(node), quota[node], /* edgeCost= */ 0);
             for (int p : inOwnOrder(node)) {
                 int cost = ClaimConstraints.indexIn(desired[p], node) < 0 ? 1 : 0;
                 place[node][p] = flow.edge(vertex(node), cell(p, constraints.zoneOf(node)), 1, cost);
@@ -97,16 +97,16 @@ final class PlacementRepair {
             for (int zone = 0; zone < constraints.zones(); zone++) {
                 int least = constraints.zoneLeast(zone);
                 free -= least;
-                minimum[p][zone] = flow.edge(cell(p, zone), SINK, least, 0);
+                minimum[p][zone] = flow.edge(cell(p, zone), SINK, least, /* edgeCost= */ 0);
                 extra[p][zone] = flow.edge(cell(p, zone), hub(p), constraints.zoneMost(zone) - least, 0);
             }
-            rest[p] = flow.edge(hub(p), SINK, free, 0);
+            rest[p] = flow.edge(hub(p), SINK, free, /* edgeCost= */ 0);
         }
     }
 
     /**
      * Keeps the desired places that fit. A node with more than its quota gives up places of partitions from which the
-     * fewest were taken so far.
+     * fewest were taken so far, because a node that gains places can take only one in each partition.
      */
     private void keep(int[][] desired) {
         int[] current = constraints.count(desired);
@@ -139,6 +139,7 @@ final class PlacementRepair {
         }
     }
 
+    /** Starts the flow with this place, unless its zone or its partition has no room left for it. */
     private void keep(int node, int p) {
         int zone = constraints.zoneOf(node);
         boolean fillsMinimum = !flow.isFull(minimum[p][zone]);

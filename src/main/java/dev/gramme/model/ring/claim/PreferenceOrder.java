@@ -48,15 +48,15 @@ final class PreferenceOrder {
                 2 + constraints.nodes() + owners.length, constraints.nodes() + owners.length * (choices + 1));
         int[] fromSource = new int[constraints.nodes()];
         for (int node = 0; node < constraints.nodes(); node++) {
-            fromSource[node] = flow.edge(SOURCE, 2 + node, candidacies[node] / choices, 0);
+            fromSource[node] = flow.edge(SOURCE, 2 + node, candidacies[node] / choices, /* edgeCost= */ 0);
         }
         int[][] choice = new int[owners.length][choices];
         for (int p = 0; p < owners.length; p++) {
             int partition = 2 + constraints.nodes() + p;
             for (int i = 0; i < choices; i++) {
-                choice[p][i] = flow.edge(2 + owners[p][place + i], partition, 1, 0);
+                choice[p][i] = flow.edge(2 + owners[p][place + i], partition, 1, /* edgeCost= */ 0);
             }
-            int chosen = flow.edge(partition, SINK, 1, 0);
+            int chosen = flow.edge(partition, SINK, 1, /* edgeCost= */ 0);
             if (!flow.isFull(fromSource[owners[p][place]])) {
                 flow.push(fromSource[owners[p][place]]);
                 flow.push(choice[p][0]);

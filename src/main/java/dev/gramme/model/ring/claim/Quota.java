@@ -69,6 +69,7 @@ final class Quota {
      */
     private double levelWhere(double places, DoubleUnaryOperator taken) {
         double low = 0;
+        // No weight is below 1, so at this level every node has all the places that it can hold.
         double high = constraints.partitions();
         for (int i = 0; i < HALVINGS; i++) {
             double middle = (low + high) / 2;
@@ -110,6 +111,7 @@ final class Quota {
     private static void round(int[] takers, double[] ideal, int total, int[] current, int[] into) {
         int left = total;
         for (int taker : takers) {
+            // A share that is whole but for a rounding error must not lose a place.
             into[taker] = (int) Math.floor(ideal[taker] + GRAIN);
             left -= into[taker];
         }

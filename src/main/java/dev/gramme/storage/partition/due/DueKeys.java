@@ -84,6 +84,7 @@ final class DueKeys {
         if (deadlines != null && Deadlines.isDue(deadlines, cause, wallMillis)) {
             due.add(key);
         } else {
+            // The file may have offered this key as due, and the memtable's newer state overrides that.
             due.remove(key);
         }
         // Either limit moves the page's end down, and keys beyond it are left for the next page.

@@ -49,7 +49,7 @@ public final class DueSearch {
             due.searchMemtable(partition.recentByName(first, withSortKey), state -> Deadlines.ofItem(bucket, state));
         }
         List<KeyPage.ListedKey> listed = due.keys().stream()
-                .map(key -> new KeyPage.ListedKey(IndexKeys.name(key), false))
+                .map(key -> new KeyPage.ListedKey(IndexKeys.name(key), /* certain= */ false))
                 .toList();
         byte[] last = due.last();
         return new KeyPage(listed, last == null ? null : IndexKeys.name(last));

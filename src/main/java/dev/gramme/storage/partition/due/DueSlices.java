@@ -52,8 +52,9 @@ public final class DueSlices implements EntryCursor {
 
     /** Implements {@link SearchedPartition#deadlines} for a partition's file. */
     public static EntryCursor of(Snapshot file, byte[] from, int cause, long wallMillis) {
+        // Only the purge and stub times of the current format have slices. Any other index is read entry by entry.
         if (file.isOld() || (cause != Deadlines.PURGE && cause != Deadlines.STUB)) {
-            return file.mayBeDue(cause, wallMillis) ? file.cursor(from, false) : EMPTY;
+            return file.mayBeDue(cause, wallMillis) ? file.cursor(from, /* backwards= */ false) : EMPTY;
         }
         List<Sstable> sstables = file.sstables();
         List<EntryCursor> due = new ArrayList<>();
@@ -71,19 +72,23 @@ public final class DueSlices implements EntryCursor {
             if (slices.earliestMillis(nextSlice) <= wallMillis) {
                 read(nextSlice);
             } else {
+                // The slice is skipped, so the next one that is read needs a new cursor.
                 cursor = null;
             }
         }
         return entries.poll();
     }
 
-    /** Reads the whole slice, even if the page begins or ends within it. Replaced deadlines become removals. */
+    /**
+     * Reads the whole slice, even if the page begins or ends within it, because the earliest deadline that is noted
+     * must hold for all of it. Replaced deadlines become removals.
+     */
     private void read(int slice) {
         EntryCursor stored = cursor;
         if (stored == null) {
             byte[] token =
                     ByteBuffer.allocate(Long.BYTES).putLong(slices.first(slice)).array();
-            stored = sstable.cursor(Deadlines.key(index, token), false);
+            stored = sstable.cursor(Deadlines.key(index, token), /* backwards= */ false);
             cursor = stored;
             following = stored.next();
         }
@@ -128,7 +133,7 @@ public final class DueSlices implements EntryCursor {
                     rest == null || (head != null && Arrays.compareUnsigned(head.key(), key) < 0);
                     steps++) {
                 if (rest == null || steps == MAX_STEPS) {
-                    rest = other.cursor(key, false);
+                    rest = other.cursor(key, /* backwards= */ false);
                 }
                 head = rest.next();
             }

@@ -16,7 +16,11 @@ public interface SearchedPartition {
     @SuppressWarnings("ArrayRecordComponent")
     record Recent(byte[] key, Supplier<@Nullable VersionSet> state) {}
 
-    /** Walks over the file's entries from this key on. It may skip or replace those that are not due. */
+    /**
+     * Walks over the file's index of deadlines from this key on. It may skip entries that are not due, or turn them
+     * into removals. The {@code cause} is the kind of deadline: a purge, a stub, or the time in one attribute of a
+     * table.
+     */
     EntryCursor deadlines(byte[] from, int cause, long wallMillis);
 
     Iterator<Recent> recentByToken(byte[] firstRowKey);
@@ -26,6 +30,9 @@ public interface SearchedPartition {
     /** Returns the newest state. Values that had expired by {@code wallMillis} may come as stubs. */
     VersionSet read(byte[] rowKey, long wallMillis);
 
-    /** Puts the states that were read into the loop's cache, as far as they are whole and still current. */
+    /**
+     * Puts the states that were read into the loop's cache, as far as they are whole and still current. Only the loop
+     * may call this.
+     */
     void keep();
 }

@@ -54,7 +54,7 @@ public final class KnownFiles {
      */
     private final AtomicBoolean hasNewNames = new AtomicBoolean(true);
 
-    /** @param fileVersions by partition, how far its file went at the last checkpoint */
+    /** @param fileVersions by partition, the version of its file at the last checkpoint */
     KnownFiles(
             StorageContext context,
             SortedMap<Integer, StateFile.FileVersion> fileVersions,
@@ -115,7 +115,10 @@ public final class KnownFiles {
         return mostBytes.get(partition);
     }
 
-    /** Whether a third of the partition's states or more were deleted. Overwritten ones do not count. */
+    /**
+     * Whether a third of the partition's states or more were deleted. Later writes are unlikely to reuse so much space,
+     * so the file is rewritten sooner. Overwritten states do not count.
+     */
     boolean hasShrunk(int partition) {
         return 3 * bytes(partition) < 2 * mostBytes.get(partition);
     }

@@ -112,10 +112,12 @@ public final class PartitionCompaction {
                 .filter(partition -> known.bytes(partition) <= rewriteRoom && !known.isExported(partition))
                 .filter(partition -> isTooLarge(partition, limit)
                         || lacksRoomToMerge(known.shape(partition), mergeRoom)
-                        // A rebuild also merges SSTables within the new file, which may double that file's size.
+                        // A rebuild also merges SSTables within the new file, which may double that file's size. And it
+                        // frees nothing, so the room for merges limits it too.
                         || (needsRebuild(partition)
                                 && known.bytes(partition) <= Math.min(rewriteRoom / 2, 2 * mergeRoom)))
                 .max(Comparator.comparingLong(this::freeableBytes));
+        // Merges have fallen behind if a file has twice the SSTables that make one due.
         boolean mergesFirst = toMerge.isPresent()
                 && (wasRewrite || known.shape(toMerge.get()).dueSstables() >= 2 * MergePolicy.TIER_SSTABLES);
         wasRewrite = toRewrite.isPresent() && !mergesFirst;
@@ -158,7 +160,8 @@ public final class PartitionCompaction {
 
     /**
      * How far merges are behind: the most overlapping SSTables that wait in one file, among the merges that fit into
-     * {@code room} bytes of disk space. The SSTables of a task in progress do not wait.
+     * {@code room} bytes of disk space. Only overlapping ones count, because a read has to look into each of them. The
+     * SSTables of a task in progress do not wait.
      */
     public int waitingSstables(long room, IntPredicate isEligible) {
         return partitions(isEligible)
@@ -221,6 +224,8 @@ public final class PartitionCompaction {
     private boolean isTooLarge(int partition, SpaceLimit limit) {
         long bytes = known.fileBytes(partition);
         PartitionRewrite.Result last = rewrites.getOrDefault(partition, PartitionRewrite.Result.NONE);
+        // The last rewrite may have come out larger than estimated. Count that excess as needed, or the file would be
+        // rewritten again and again for space that no rewrite frees.
         long needed =
                 known.bytes(partition) + Math.min(last.overheadBytes(), known.bytes(partition) / MAX_OVERHEAD_SHARE);
         return (limit.isExceeded(bytes, needed)
@@ -317,9 +322,13 @@ public final class PartitionCompaction {
                 return;
             } catch (StoreBrokenException | MVStoreException failure) {
                 Path path = context.partitionFile(task.partition);
+                // The disk could not read the file. That proves no damage, so the file is kept, and reported as
+                // unavailable.
                 if (ReadError.in(failure, path) != null) {
                     throw context.unavailableFiles().report(path, failure);
                 }
+                // Give up if the attempts are used up, or if the failure lies in writing and so says nothing about the
+                // file's bytes. Otherwise reopen the file: only wrong bytes that are found twice prove damage.
                 if (attempt == DamageConfirmation.ATTEMPTS
                         || Disk.isFull(failure)
                         || StoreFailure.of(failure) == StoreFailure.UNWRITABLE
@@ -364,6 +373,7 @@ public final class PartitionCompaction {
         try {
             PartitionRewrite.Result result = rewrite.run(progress);
             if (rebuilds) {
+                // Its result is not noted: the merges of a rebuild leave garbage, which a later rewrite can free.
                 toRebuild.remove(partition);
             } else {
                 rewrites.put(partition, result);

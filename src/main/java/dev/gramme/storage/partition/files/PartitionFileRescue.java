@@ -34,13 +34,18 @@ public final class PartitionFileRescue {
             }
             files.reportMissing(partition);
         }
+        // Skip the opening if another file would have to be closed for it, or if this one has read errors, on which the
+        // disk may spend seconds.
         if (open.count() < open.maxOpen() && !files.unreadable().contains(partition)) {
             reopen(partition);
         }
         return false;
     }
 
-    /** Flushes of the partition wait for this, but readers don't. */
+    /**
+     * Copies a deleted or replaced file back from its open descriptor. Flushes of the partition wait for this, but
+     * readers don't.
+     */
     public void restore(int partition) throws IOException {
         synchronized (open.lock(partition)) {
             if (open.get(partition) instanceof PartitionFile file

@@ -109,7 +109,10 @@ public final class PartitionFiles {
         return compaction;
     }
 
-    /** Sets how to tell whether tombstones of a partition were ever purged. */
+    /**
+     * Sets how to tell whether tombstones of a partition were ever purged. If so, an older version of its file could
+     * bring deleted values back.
+     */
     public void hasPurged(IntPredicate purged) {
         hasPurged = purged;
     }
@@ -256,6 +259,7 @@ public final class PartitionFiles {
         try {
             file = tryOpen(partition, path, validVersion == null ? StateFile.FileVersion.UNKNOWN : validVersion);
         } finally {
+            // Even a failed attempt may have created the file.
             if (validVersion == null) {
                 known.nameAdded();
             }
@@ -269,7 +273,8 @@ public final class PartitionFiles {
 
     /**
      * Makes way for a new file. One without a valid version is usually left from a crash, and the log has all of it.
-     * But in a damaged partition it may be a missing file that has come back.
+     * But in a damaged partition it may be a missing file that has come back, with data that is nowhere else. So it is
+     * quarantined, unless this process has created it.
      */
     private void removeUnnamed(int partition, Path path) {
         if (known.isDamaged(partition) && !created.contains(partition)) {
@@ -289,7 +294,7 @@ public final class PartitionFiles {
                         path, version, context, (file, commit) -> writer.commit(partition, file, commit));
             } catch (StoreBrokenException broken) {
                 if (confirmation.isConfirmedBy(broken)) {
-                    quarantine.replaceDamaged(partition, null, broken);
+                    quarantine.replaceDamaged(partition, /* file= */ null, broken);
                     throw broken;
                 }
                 if (attempt == DamageConfirmation.ATTEMPTS || isKnownReadError(partition, broken)) {
@@ -306,6 +311,7 @@ public final class PartitionFiles {
         if (found.isShorterThan(validVersion)) {
             lostEnd(partition, path, file, validVersion);
         }
+        // The next checkpoint will name this version, which may so far be only in the system's cache.
         writer.fsync(partition, file);
         known.committed(partition, found);
     }
@@ -329,7 +335,7 @@ public final class PartitionFiles {
         if (!isUsable) {
             file.abandon();
             StoreBrokenException broken = new StoreBrokenException(what);
-            quarantine.replaceDamaged(partition, null, broken);
+            quarantine.replaceDamaged(partition, /* file= */ null, broken);
             throw broken;
         }
         try {

@@ -67,7 +67,10 @@ public final class PartitionQuarantine {
         deferred.clear();
     }
 
-    /** Whether the file is damaged, but stays readable until {@link #start}, because deltas need their bases. */
+    /**
+     * Whether the file is damaged, but stays readable until {@link #start}, because the replay of the log applies
+     * deltas to its states.
+     */
     public boolean isDeferred(int partition) {
         return deferred.containsKey(partition);
     }
@@ -121,7 +124,8 @@ public final class PartitionQuarantine {
             }
             if (!isStarted && file != null && takesLong(partition)) {
                 // The replay of the log has found damage in a large file. A salvage in the background would make the
-                // file unavailable, but deltas still need their bases from it. So the salvage waits for start().
+                // file unavailable, but the deltas in the log still need the states in it. So the salvage waits for
+                // start().
                 known.recordLoss(partition, () -> deferred.putIfAbsent(partition, broken));
             } else {
                 replace(partition, String.valueOf(broken.getMessage()), /* skipsUnreadable= */ false);
@@ -181,7 +185,10 @@ public final class PartitionQuarantine {
         install(partition, what, newPath, whole);
     }
 
-    /** Without room for the new file, a salvage fails at once, and its caller must learn that. */
+    /**
+     * Whether the salvage belongs in the background. That of a large file does, unless there is no room for the new
+     * file: it then fails at once, and the caller must learn that.
+     */
     private boolean takesLong(int partition) {
         return Math.max(known.bytes(partition), known.fileBytes(partition)) > SMALL_BYTES
                 && StateSalvage.hasRoom(context, context.partitionFile(partition), known.bytes(partition));

@@ -70,7 +70,7 @@ final class PartitionRewrite {
         return running;
     }
 
-    @SuppressWarnings("try") // The blocks only need to be held.
+    @SuppressWarnings("try") // The old file's blocks are only held, so that they are not freed under the lock.
     Result run(Progress progress) throws IOException {
         try (source;
                 Closeable blocks = StoreRewrite.holdBlocks(context.partitionFile(partition));

@@ -22,8 +22,8 @@ import java.util.function.IntFunction;
  * came later.
  */
 public final class PartitionWriter {
-    private static final int MARKER_ATTEMPTS = 20;
-    private static final long MARKER_PAUSE_NANOS = 100_000_000;
+    private static final int CHECKPOINT_FILE_ATTEMPTS = 20;
+    private static final long RETRY_PAUSE_NANOS = 100_000_000;
 
     private final PartitionFiles files;
     private final StorageContext context;
@@ -106,7 +106,7 @@ public final class PartitionWriter {
     public void install(int partition, Path file, StateFile.FileVersion fileVersion) throws IOException {
         replace(partition, file, fileVersion);
         try {
-            writeMarker();
+            writeCheckpointFile();
         } catch (RuntimeException failure) {
             // The received file is in place, but the checkpoint file does not name it. Readers will see states that a
             // crash could take away, so the node must acknowledge nothing more.
@@ -118,17 +118,17 @@ public final class PartitionWriter {
     }
 
     /** Retries for about two seconds after a lack of space or of file descriptors, which may pass. */
-    private void writeMarker() {
+    private void writeCheckpointFile() {
         for (int attempt = 1; ; attempt++) {
             try {
                 context.checkpointed().write();
                 return;
             } catch (RuntimeException failure) {
                 boolean mayPass = Disk.isFull(failure) || StoreFailure.of(failure) == StoreFailure.UNAVAILABLE;
-                if (!mayPass || attempt == MARKER_ATTEMPTS) {
+                if (!mayPass || attempt == CHECKPOINT_FILE_ATTEMPTS) {
                     throw failure;
                 }
-                LockSupport.parkNanos(MARKER_PAUSE_NANOS);
+                LockSupport.parkNanos(RETRY_PAUSE_NANOS);
             }
         }
     }

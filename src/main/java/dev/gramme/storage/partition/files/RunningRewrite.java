@@ -11,10 +11,13 @@ import java.util.concurrent.atomic.AtomicLong;
  * this object, and any thread may read it.
  */
 public final class RunningRewrite {
-    /** Flushes wait while a rewrite catches up with this much, and ends. */
+    /** A round of up to this size is the last one. It runs under the lock, so flushes wait for it. */
     public static final int LAST_ROUND_BYTES = 4 << 20;
 
-    /** Each round that does not halve the rest holds writers back for this much more of the time. */
+    /**
+     * A round is <em>slow</em> if it has more than half as much to copy as the one before, so that the rewrite might
+     * never catch up. From the second on, each slow round holds writers back for this much more of the time.
+     */
     private static final double THROTTLE_PER_SLOW_ROUND = 0.25;
 
     private static final int MAX_SLOW_ROUNDS = 6;

@@ -66,6 +66,8 @@ final class StateSalvage {
             try (Snapshot states = file.snapshot();
                     FileRewrite intact = new FileRewrite(newPath, context)) {
                 copy(damaged, new IntactStates(states, partition, context.partitions()), intact, bytes);
+                // The copy has passed over what it could not read. After an I/O error those states may be intact, and
+                // must not be given up.
                 if (!skipsUnreadable) {
                     source.requireNoFailedRead();
                 }
@@ -88,6 +90,8 @@ final class StateSalvage {
                                 + " records",
                         failure);
             }
+            // Give up the whole file only if its bytes are wrong, or unreadable when that is accepted. Any other
+            // failure may pass, so the file stays for a later attempt.
             if (StoreFailure.of(failure) != StoreFailure.DAMAGED
                     && !(skipsUnreadable && ReadError.in(failure, damaged) != null)) {
                 throw context.unavailableFiles().report(damaged, failure);
@@ -128,7 +132,7 @@ final class StateSalvage {
                 throw new CancellationException("the node stops, or the file was removed");
             }
             if (hasNewSstable.getAndSet(false)) {
-                requireRoom(damaged, 0);
+                requireRoom(damaged, /* bytes= */ 0);
                 into.mergeTiers(bytes / MERGED_SHARE);
             }
         }

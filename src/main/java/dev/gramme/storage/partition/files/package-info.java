@@ -3,6 +3,10 @@
  * {@link PartitionFiles} is the entry point, and {@link KnownFiles} answers questions that need no open file. This
  * package knows nothing of memtables and caches, and leaves the contents of a file to {@code sstable}.
  *
+ * <p>Each commit makes a new <em>version</em> of a file. The <em>valid</em> version is the last one that was fsynced,
+ * and the file is opened at it. A file's <em>shape</em> is the figures by which compactions are planned. A
+ * <em>tier</em> is SSTables of similar size, which are merged when there are enough of them.
+ *
  * <p><b>Compaction.</b> {@link PartitionCompaction} merges SSTables within a file, or {@linkplain PartitionRewrite
  * rewrites} the whole file. It shares the partition's lock with flushes, and takes it only for one commit at a time, or
  * for the last few megabytes of a rewrite.

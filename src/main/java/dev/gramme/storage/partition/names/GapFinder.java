@@ -19,7 +19,12 @@ final class GapFinder {
     /** The position behind the last listed name, or where the page began. */
     private byte[] start;
 
-    private int hiddenNames;
+    /** The work of passing the hidden names since {@link #start}, counted in tombstones. */
+    private int cost;
+    /**
+     * The latest expiry among those names. If the clock is set back before it, a value is live again, and the gap is
+     * void.
+     */
     private long sinceMillis;
 
     GapFinder(Gaps.Visit gaps, KeyRange range, byte[] start, long wallMillis) {
@@ -30,23 +35,29 @@ final class GapFinder {
         this.wallMillis = wallMillis;
     }
 
-    /** Returns the far end of the gap at this position, or the position itself. */
+    /**
+     * Jumps over the known gap at this position, which becomes part of the current one. Returns its far end, or the
+     * position itself if there is none.
+     */
     byte[] skip(byte[] position) {
         Gap known = gaps.gapAt(scope, position, wallMillis);
         if (known == null) {
             return position;
         }
-        hiddenNames += MIN_NAMES;
+        // Reach the threshold at once, so that even a few hidden names next to the known gap extend it.
+        cost += MIN_NAMES;
         sinceMillis = Math.max(sinceMillis, known.sinceMillis());
         return known.end(direction);
     }
 
     void passedTombstone() {
-        hiddenNames++;
+        cost++;
     }
 
     void passedExpired(VersionSet state) {
-        hiddenNames += NAMES_PER_EXPIRED;
+        cost += NAMES_PER_EXPIRED;
+        // A stub counts as expired even if this clock has not reached its expiry. Cap the time, or the next page would
+        // discard the gap as lying in the future.
         for (Version value : state.values()) {
             sinceMillis =
                     Math.max(sinceMillis, Math.min(wallMillis, value.content().expiresMillis()));
@@ -56,12 +67,12 @@ final class GapFinder {
     void listed(byte[] name) {
         endAt(direction.before(name));
         start = direction.after(name);
-        hiddenNames = 0;
+        cost = 0;
         sinceMillis = 0;
     }
 
     void endAt(byte[] position) {
-        if (hiddenNames >= MIN_NAMES) {
+        if (cost >= MIN_NAMES) {
             gaps.found(Gap.between(scope, start, position, sinceMillis));
         }
     }

@@ -90,6 +90,7 @@ public final class Gaps {
     }
 
     private void splitAround(Gap.Scope scope, byte[] name) {
+        // A position lies just below the name with the same bytes, so a gap that ends there does not include the name.
         if (at(scope, name) instanceof Use old && !Arrays.equals(old.gap.to(), name)) {
             remove(old);
             old.gap.without(name).forEach(part -> add(new Use(part, old.visit)));
@@ -129,6 +130,8 @@ public final class Gaps {
     }
 
     private void evict() {
+        // With many partitions, the share of each may be smaller than one gap. The most recently used one stays all the
+        // same.
         while (bytes > maxBytes && byUse.size() > 1) {
             remove(byUse.first());
         }
@@ -176,6 +179,7 @@ public final class Gaps {
                 if (!found.isEmpty() && losses == fileLosses && writes.size() <= MAX_WRITES_DURING_VISIT) {
                     lastVisit++;
                     found.forEach(Gaps.this::joinAndAdd);
+                    // The page may have passed a name before it was written, so the new gaps must be split too.
                     writes.forEach(Gaps.this::splitAround);
                     evict();
                 }

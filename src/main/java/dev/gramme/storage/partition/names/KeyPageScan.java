@@ -134,6 +134,7 @@ public final class KeyPageScan {
     private void listIfVisible(byte[] encoded, FullName name) {
         bytes += KEY_BYTES + name.sizeBytes();
         NameSource.Stored stored = newest(encoded);
+        // No source has the name if a flush has just taken it from the memtable. The caller then discards this page.
         if (stored == null || stored.visibility() == Visibility.HIDDEN) {
             gaps.passedTombstone();
             return;

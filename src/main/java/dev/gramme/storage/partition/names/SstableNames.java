@@ -80,6 +80,7 @@ final class SstableNames implements NameSource {
         }
         hasLookedUp = true;
         byte[] key = sstable.endOfStretch(entry.key(), direction == Direction.BACKWARDS);
+        // The key's first byte names the section, and the name follows.
         stretchEnd = Arrays.copyOfRange(key, 1, key.length);
         return stretchEnd;
     }
@@ -99,7 +100,7 @@ final class SstableNames implements NameSource {
         }
         return new Stored(
                 entry.visibility(),
-                0,
+                /* digest= */ 0,
                 () -> file.read(StateKeys.of(
                         new Key(request.range().bucket(), IndexKeys.name(name).key()))));
     }

@@ -9,7 +9,8 @@
  *   <li>Each SSTable stores where it has long <em>stretches</em> of tombstones ({@link SstableNames}). Within a
  *       stretch, only another source can have a value. Stretches help from the first page on, also after a restart.
  *   <li>That leaves tombstones in the memtable, deleted values that no merge has dropped yet, and expired values. The
- *       first page that passes them remembers their range as a <em>gap</em> ({@link Gaps}).
+ *       first page that passes them remembers their range as a <em>gap</em> ({@link Gaps}). A page's use of that cache
+ *       is a <em>visit</em>.
  * </ul>
  *
  * <p>For example, items 1 to 9,000 of a queue were deleted. An SSTable has the tombstones of the first 8,000, and the
