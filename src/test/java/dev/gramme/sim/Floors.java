@@ -22,31 +22,35 @@ final class Floors {
 
     /** In percent. A campaign of at least {@link #MIN_SEEDS} prints a new table. */
     static final Floors RECORDED = new Floors("""
-            94 AcknowledgedWritesSurvive
+            95 AcknowledgedWritesSurvive
             95 BatchesAreStoredWhole
-            93 ChangesStay
+            81 ChangesStay
             96 CountersAreExact
-            96 DeletedValuesStayDeleted
             0 DocumentsExpireWhole
-            95 ListsKeepAppends
-            65 MajoritiesAreServed
-            76 ReachableQuorumsSucceed
-            56 RepeatsChangeNothing
-            89 SloppyReadsSeeOwners
-            95 StrictListingsHideDeletes
-            96 StrictListingsSeeWrites
+            96 ListsKeepAppends
+            64 MajoritiesAreServed
+            91 NamesReachLiveTables
+            96 OnlyDueItemsVanish
+            96 PagesShowEachItemOnce
+            72 ReachableQuorumsSucceed
+            18 RepeatsChangeNothing
+            78 RestoresFinish
+            95 RingChangesFollowRules
+            90 SloppyReadsSeeOwners
+            96 StrictListingsHideDeletes
             95 StrictReadsSeeWrites
             96 StrongKeysAreLinearizable
-            83 StrongPages
-            33 TimeFollowsMajority
-            93 TransactionsAreSerializable
-            95 WritersSeeTheirWrites
+            84 StrongPages
+            30 TimeFollowsMajority
+            94 TransactionsAreSerializable
+            94 WritersSeeTheirWrites
+            95 WritesStayReadable
             70 plain requests
             47 plain requests in large seeds
-            68 plain requests in small seeds
+            62 plain requests in small seeds
             50 strong requests
-            35 strong requests in large seeds
-            40 strong requests in small seeds
+            27 strong requests in large seeds
+            43 strong requests in small seeds
             """);
 
     private final Map<String, Integer> percents;
