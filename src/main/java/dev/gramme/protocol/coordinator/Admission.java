@@ -97,7 +97,7 @@ public final class Admission {
                 + consequence;
     }
 
-    /** Why no node can coordinate the put now; null if one may. */
+    /** Why no node can coordinate the put now, so that forwarding it would be in vain; null if one may. */
     public static PutOutcome.@Nullable Failed refusal(CoordinatorRequest request, ClusterState cluster) {
         Optional<Rejection> rejection = request.action() instanceof Action action && Change.appends(action)
                 ? rejectionOfLists(cluster)
@@ -167,6 +167,7 @@ public final class Admission {
                 return failed(Failure.UNAVAILABLE, evicted("w", w, owner));
             }
         }
+        // A full disk still takes deletes, or it could never be emptied.
         if (!(request.freesSpace()
                 ? context.local().takesDeletes()
                 : context.local().isWritable())) {

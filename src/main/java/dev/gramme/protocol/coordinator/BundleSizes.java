@@ -22,6 +22,7 @@ public final class BundleSizes {
     /** Used only for lookups. */
     private final Map<Key, Long> bytesByKey = new HashMap<>();
 
+    /** True during {@link #together}. A put that begins at another time is in no batch, and needs no bound. */
     private boolean isCounting;
 
     /** Counts the puts that {@code start} begins. */
@@ -37,6 +38,7 @@ public final class BundleSizes {
         return isCounting && key.isRecord();
     }
 
+    /** The size of a new state is known only once it is written, so the last put may exceed the bound. */
     public boolean hasRoomFor(Key key) {
         return bytesByKey.isEmpty() || !key.isRecord() || bytesByKey.getOrDefault(parentOf(key), 0L) < MAX_BYTES;
     }

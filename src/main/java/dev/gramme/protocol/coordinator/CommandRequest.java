@@ -66,6 +66,7 @@ public record CommandRequest(ReplyTarget replyTarget, KeyCommand command, int pa
         return command instanceof PutCommand put ? put.action() : null;
     }
 
+    /** A get is a command only if its key is strong. For a put, {@link #of} has left the mark here or at the sender. */
     @Override
     public boolean isStrong() {
         return !(command instanceof PutCommand put) || put.mode() instanceof Preconditions;

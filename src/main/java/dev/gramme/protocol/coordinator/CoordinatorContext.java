@@ -11,7 +11,9 @@ import dev.gramme.protocol.core.replica.LocalReplica;
  * The collaborators and the state that all requests of one data loop share. {@code Coordinator} creates it once, and
  * passes it to every {@link Operation}.
  *
+ * @param limits the limits and timeouts, and this node's id
  * @param local this node's own replica
+ * @param ownDisk tells when reads from that replica stall
  * @param latency how fast the peers answer, and how many messages to them are in flight
  * @param hedging decides when requests ask a further node
  * @param incompleteReplicas the replicas that gets should ask last
@@ -45,16 +47,21 @@ public record CoordinatorContext(
     }
 
     /**
-     * Whether a request that has timed out at one node gains nothing by turning to {@code candidate}, because several
-     * requests of its kind have timed out there too, and have waited at least half as long. Requests that are sent
-     * during this event don't change the result, so the records of a batch all get the same one.
+     * Whether a request that has timed out at one node gains nothing by turning to {@code candidate}, because that has
+     * a {@link Backlog} of overdue requests too. When all nodes are overloaded, turning to the next would only add
+     * load. Requests that are sent during this event don't change the result, so the records of a batch all get the
+     * same one.
      *
      * @param sentNanos when the request was sent to the silent node
      */
     public boolean isJustAsSlow(NodeId candidate, RequestKind kind, long sentNanos, EventContext event) {
         long timeoutMillis =
                 limits.replicaTimeoutMillis() + event.cluster().sites().extraMillis(candidate);
+        // Overdue means beyond the timeout, and at least half as old as this request. So the longer this request has
+        // waited, the longer a backlog it accepts: a candidate that is twice as fast is worth trying.
         long overdueNanos = Math.max(timeoutMillis * EventContext.NANOS_PER_MILLI, (event.nanos() - sentNanos) / 2);
+        // This node sends itself no messages, so it would always look idle, and take over puts while its own disk is
+        // just as stalled. Its unfinished writes stand in for every kind of request.
         Backlog backlog = candidate.equals(self()) ? ownWrites() : latency.backlog(candidate, kind);
         return backlog.reachesBackTo(event.nanos() - overdueNanos);
     }

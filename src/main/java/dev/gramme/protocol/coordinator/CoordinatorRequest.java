@@ -48,7 +48,11 @@ public sealed interface CoordinatorRequest permits CommandRequest, PutRequest {
         return false;
     }
 
-    /** Whether nodes with full disks take part: this is a delete, or a step that reads and deletes may wait for. */
+    /**
+     * Whether nodes with full disks take part, because they could never be emptied otherwise. That goes for deletes and
+     * the status of a background delete. It also goes for what reads and deletes may have to wait for: the release of a
+     * lock, and the trim of a key's unsent changes.
+     */
     default boolean freesSpace() {
         return switch (action()) {
             case null -> isRead();

@@ -59,6 +59,7 @@ public final class IncompleteReplicas {
         if (nowNanos - reported < REMEMBERED_MILLIS * EventContext.NANOS_PER_MILLI) {
             return true;
         }
+        // Ask it in its usual place again: only a further answer can show that it has been rebuilt.
         reportedNanos.remove(replica);
         return false;
     }

@@ -37,10 +37,13 @@ public final class OperationTable {
     private long epoch;
 
     private int unanswered;
-    /** Operations that are handing their request over to a new one: see {@link #startInPlaceOf}. */
+    /**
+     * Operations that are handing their request over to a new one. They must not take its room: see {@link
+     * #startInPlaceOf}.
+     */
     private int replaced;
 
-    /** Of the unanswered ones, those that this node coordinates. */
+    /** Of the unanswered ones, those that this node coordinates. Only they have chosen owners. */
     private int coordinated;
     /** Of the coordinated ones, those that began under an earlier topology. */
     private int underEarlierTopology;
@@ -141,6 +144,8 @@ public final class OperationTable {
 
     /** Returns another id whose replies go to {@code operation}, which can then tell two requests to one node apart. */
     public long furtherId(Operation operation, EventContext event) {
+        // Copy the bit that says whether the operation began with the news of its table's deletion. The present state
+        // of the bucket would let one that began before pass for informed.
         long id = event.out().nextId(RequestOrigin.COORDINATOR) | (operation.id & RetiredBuckets.KNOWN);
         byFurtherId.put(id, operation);
         operation.furtherIds =
@@ -188,6 +193,7 @@ public final class OperationTable {
 
     /** Returns the earliest timer of an operation in progress; {@link Operation#NEVER} if there is none. */
     public long dueNanos() {
+        // Most requests end long before their timers. Drop those timers, or each would wake the loop for nothing.
         while (!deadlines.isEmpty() && !byId.containsKey(deadlines.firstId())) {
             deadlines.poll();
         }

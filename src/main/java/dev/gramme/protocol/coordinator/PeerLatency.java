@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * unanswered. Reads ask the replicas in the order of their exponentially weighted mean latency.
  */
 public final class PeerLatency {
+    /** The weight of a new sample in the mean. */
     private static final double MEAN_WEIGHT = 0.1;
+
     private static final double DECAY_PER_SKIP = 0.999;
 
     private static final class Peer {
@@ -87,6 +89,7 @@ public final class PeerLatency {
     /** Records that {@code node} has taken {@code nanos} to answer a read. */
     public void measured(NodeId node, long nanos) {
         Peer peer = of(node);
+        // The first sample. Averaged with 0, it would make the peer look ten times as fast as it is.
         if (peer.meanNanos == 0) {
             peer.meanNanos = nanos;
             return;

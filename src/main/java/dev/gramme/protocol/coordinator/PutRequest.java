@@ -94,6 +94,7 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
         return switch (write) {
             case PutCommand put -> List.of(put);
             case SharedChange(List<PutCommand> all) -> all;
+            // Not reached: a renewal is not shareable.
             case Renewal renewal -> List.of();
         };
     }

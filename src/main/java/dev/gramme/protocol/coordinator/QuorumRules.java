@@ -29,7 +29,8 @@ public final class QuorumRules {
             case RequestOptions.ALL_OWNERS -> ring.replicas();
             default -> options.r();
         };
-        // A ring with fewer members than N has no further replica to read.
+        // A ring with fewer members than N has no further replica to read, so R is capped. An impossible R stays as it
+        // is, for Admission to refuse, and so does any R before this node has a ring.
         int owners = ring.ownersPerPartition();
         return owners > 0 && isPossible(r, ring.replicas()) ? Math.min(r, owners) : r;
     }

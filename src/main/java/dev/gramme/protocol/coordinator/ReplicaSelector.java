@@ -66,6 +66,7 @@ public final class ReplicaSelector {
         List<NodeId> nodes = inPreferenceOrder(request, list, cluster, self);
         moveSlowOwnersBack(nodes, request.partition(), cluster, isSlow);
         orderBySite(nodes, request.partition(), cluster);
+        // Suspects are missing from the list, but may well be healthy. Asking them last is better than failing.
         for (NodeId owner : list.missing()) {
             if (request.routing(cluster.view()).mayStore(owner)) {
                 nodes.add(owner);
@@ -165,6 +166,7 @@ public final class ReplicaSelector {
             } else if (node.equals(preferred) && settled.owns(node, list.partition())) {
                 nodes.add(0, node);
             } else if (node.equals(self) && settled.owns(node, list.partition())) {
+                // This node saves a hop, but the preferred owner stays first, because it has what the client has read.
                 nodes.add(!nodes.isEmpty() && nodes.get(0).equals(preferred) ? 1 : 0, node);
             } else {
                 nodes.add(node);

@@ -46,7 +46,8 @@ public sealed interface ReplyTarget {
     /**
      * A node that has forwarded its client's put.
      *
-     * @param offerEndMillis as in {@link Message.CoordinatePut}
+     * @param offerEndMillis the time of day from which this node must decline the put, because its sender may have
+     *     hedged it (see {@code Offers}); 0 if there is no such time
      */
     record Peer(NodeId node, long id, long offerEndMillis) implements ReplyTarget {
         public boolean isOffer() {
@@ -69,6 +70,7 @@ public sealed interface ReplyTarget {
 
         @Override
         public void progressed(EventContext event) {
+            // Reports of progress came with the format for fragments. An older node could not decode one.
             if (event.cluster().view().understands(node, Formats.FRAGMENTS)) {
                 event.out().send(node, new Message.Progress(id));
             }
@@ -101,6 +103,7 @@ public sealed interface ReplyTarget {
             GetOutcome read = switch (outcome) {
                 case PutOutcome.Written written -> Objects.requireNonNull(written.asRead());
                 case PutOutcome.Failed failed -> new GetOutcome.Failed(failed.failure(), failed.detail());
+                // A read has no effect that could be in doubt, so it has simply failed.
                 case PutOutcome.Indeterminate unknown ->
                     new GetOutcome.Failed(Failure.UNAVAILABLE, "too few owners of the key have answered");
             };

@@ -22,7 +22,9 @@ public final class RestartedOwners {
     private final NodeId self;
     private final SortedMap<NodeId, Long> bootIds = new TreeMap<>();
     private final SortedMap<NodeId, Long> avoidedUntilNanos = new TreeMap<>();
+    /** This node avoids itself for one period only, even if its actor stays provisional because a member is down. */
     private boolean hasAvoidedSelf;
+    /** The time of the last event in which this node's actor was provisional. */
     private long lastProvisionalNanos;
 
     public RestartedOwners(NodeId self) {
@@ -33,6 +35,8 @@ public final class RestartedOwners {
         ClusterView view = event.cluster().view();
         bootIds.keySet().retainAll(view.topology().members());
         view.bootIds().forEach((node, bootId) -> {
+            // 0 is an unknown boot id. The period begins only when the owner is up, since no put goes there before. The
+            // first id that this node sees of a member shows no restart.
             if (bootId != 0 && view.isWritable(node)) {
                 Long before = bootIds.put(node, bootId);
                 if (before != null && !before.equals(bootId)) {

@@ -13,7 +13,10 @@ import dev.gramme.protocol.core.replica.ReadResult;
 public final class StoredSize {
     private StoredSize() {}
 
-    /** Returns 0 if this node does not own the key. It reads nothing if the request's memory is not counted. */
+    /**
+     * Returns 0 without a read if the request's memory is not counted, if the read would block the loop on a stalled
+     * disk, or if this node does not own the key.
+     */
     public static long of(Key key, Reservation memory, EventContext event, CoordinatorContext context) {
         int partition = event.cluster().partitionOf(key);
         if (memory.equals(Reservation.UNCOUNTED)

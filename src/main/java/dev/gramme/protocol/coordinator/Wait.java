@@ -47,7 +47,10 @@ public record Wait(Kind kind, List<NodeId> nodes) {
         return new Wait(Kind.REPLICA, List.of(node));
     }
 
-    /** If this node is one of the silent ones, the wait is for its own disk. */
+    /**
+     * If this node is one of the silent ones, the wait is for its own disk. A put may ask a node several times, so
+     * duplicates are removed.
+     */
     public static Wait forSilent(Stream<NodeId> silent, NodeId self) {
         List<NodeId> nodes = silent.toList();
         if (nodes.size() > 1) {

@@ -2,12 +2,15 @@ package dev.gramme.protocol.core;
 
 /** Exponential backoff: the pause before a retry doubles with each failure, up to a maximum. Not thread-safe. */
 public final class Backoff {
+    /** Scatters similar seeds (Fibonacci hashing). A random generator would keep the simulator from replaying a run. */
     private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
     private final long firstMillis;
     private final long maxMillis;
     private long nextMillis;
+    /** False while {@link #resumeNanos} means nothing: the monotonic clock has no value that is always in the past. */
     private boolean paused;
+
     private long resumeNanos;
 
     public Backoff(long firstMillis, long maxMillis) {

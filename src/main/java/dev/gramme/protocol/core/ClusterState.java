@@ -67,13 +67,17 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
         return set != null ? set : BucketProperties.defaults(bucket, view.ring().replicas());
     }
 
-    /** Returns how concurrent writes of the key are resolved. Three hidden system buckets are always strong. */
+    /** Returns how concurrent writes of the key are resolved. */
     public ConflictPolicy policy(Key key) {
         return isAlwaysStrong(key)
                 ? ConflictPolicy.STRONG
                 : bucket(key.bucket()).policy();
     }
 
+    /**
+     * Whether the key is in the hidden bucket for changes of tables, for the pages of streams, or for the statuses of
+     * transactions. These are strong without an entry in the catalogue.
+     */
     public static boolean isAlwaysStrong(Key key) {
         return key.bucket().equals(Catalogue.AGREEMENTS)
                 || key.bucket().equals(ChangeStream.PAGES)
@@ -105,7 +109,11 @@ public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purg
         return view.forWrites(partition);
     }
 
-    /** Whether this key keeps {@link dev.gramme.model.version.ResentWrites}. Other policies have no need of them. */
+    /**
+     * Whether this key keeps {@link dev.gramme.model.version.ResentWrites}, by which it recognises a late duplicate of
+     * a put. All members must be able to decode them. Under last-write-wins a late duplicate loses by its time, and a
+     * strong key has its register.
+     */
     public boolean remembersResentWrites(Key key) {
         return switch (policy(key)) {
             case SIBLINGS -> view.allSupport(Formats.HEDGED_WRITES);

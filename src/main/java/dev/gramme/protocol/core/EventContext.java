@@ -25,7 +25,10 @@ public record EventContext(ClusterState cluster, Now now, Effects out) {
         return now.nanos() + millis * NANOS_PER_MILLI;
     }
 
-    /** Returns the id for a coordinator's requests about a bucket, which says whether that is known to be retired. */
+    /**
+     * Returns the id for a coordinator's requests about a bucket. If that belongs to a deleted table, the id shows that
+     * this node knows it, or the other nodes would refuse the requests ({@link RetiredBuckets}).
+     */
     public long nextId(String bucket) {
         return out.nextId(RequestOrigin.COORDINATOR)
                 | (RetiredBuckets.isRetired(bucket, cluster) ? RetiredBuckets.KNOWN : 0);

@@ -36,7 +36,7 @@ public sealed interface Mutation {
             VersionSet state,
             @Nullable StateDelta delta) implements KeyMutation {
         public SetState(int partition, Key key, VersionSet state) {
-            this(partition, key, state, null);
+            this(partition, key, state, /* delta= */ null);
         }
     }
 
@@ -92,7 +92,7 @@ public sealed interface Mutation {
      */
     record PromiseFence(int partition, PurgeFence fence, boolean isInternal) implements Mutation {
         public PromiseFence(int partition, PurgeFence fence) {
-            this(partition, fence, false);
+            this(partition, fence, /* isInternal= */ false);
         }
     }
 

@@ -26,7 +26,10 @@ public final class RetiredBuckets {
                 && table.isRetired();
     }
 
-    /** Whether the sender of a request takes a retired bucket for live. An older member never says what it knows. */
+    /**
+     * Whether the sender of a request takes a retired bucket for live. An older member never sets the bit, so it is
+     * given the benefit of the doubt: otherwise all its requests for the bucket would be refused.
+     */
     public static boolean isMissedBy(NodeId sender, long requestId, String bucket, ClusterState cluster) {
         return isRetired(bucket, cluster)
                 && (requestId & KNOWN) == 0

@@ -7,13 +7,14 @@ public interface WriteWaiter {
     /**
      * The write has ended.
      *
-     * @param status {@link ReplicaStatus#OK} if it is durable, else why it never will be
+     * @param status {@link ReplicaStatus#OK} if it is durable, else why it never will be, in the form in which a
+     *     replica passes that on to the coordinator
      */
     void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event);
 
     /**
      * Whether {@link #writeEnded} may itself block on the disk, for example by reading a key. If so, it must not run on
-     * an event loop thread.
+     * a network thread (an event loop), where it would stall all connections. False saves a change of threads.
      */
     default boolean mayWaitForDisk() {
         return true;

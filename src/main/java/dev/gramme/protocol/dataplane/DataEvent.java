@@ -64,7 +64,10 @@ public sealed interface DataEvent extends Event {
      */
     record RepairNow(@Nullable String bucket) implements DataEvent {}
 
-    /** The last boot acknowledged writes before their fsync, and did not shut down cleanly. One loop is told. */
+    /**
+     * The last boot acknowledged writes before their fsync, and did not shut down cleanly. Index updates may have been
+     * lost, so the indexes must be checked. One loop is told, because a check covers the whole cluster.
+     */
     record UnsyncedCrash() implements DataEvent {}
 
     /** A backup asks for a page of what this node holds. The answer is a {@link BackupReply}. */
@@ -132,7 +135,7 @@ public sealed interface DataEvent extends Event {
     /**
      * Time has passed. Sent when {@link DataPlane#dueNanos} says.
      *
-     * @param queued events that wait for the loop
+     * @param queued how many events wait for the loop; only for operators to see
      */
     record Tick(int queued) implements DataEvent {
         /** For a loop without waiting events. */
@@ -141,7 +144,10 @@ public sealed interface DataEvent extends Event {
         }
     }
 
-    /** Returns how long a client waits for the answer; the longest timeout if the event names none. */
+    /**
+     * Returns how long a client waits for the answer, after which a parked request must not begin; the longest timeout
+     * if the event names none.
+     */
     static int timeoutMillis(DataEvent event) {
         return switch (event) {
             case Get get -> get.command().options().timeoutMillis();

@@ -97,6 +97,7 @@ final class DataMessageHandler {
             case Message.Requests requests ->
                 coordinator.together(() -> requests.all().forEach(each -> received(from, each, context, out)));
             case Message.KeyRequest request -> {
+                // Duplicates are noted first: a put that is refused now must not be carried out if it arrives again.
                 if (!coordinator.isDuplicate(from, request)
                         && ringAccess.admits(from, request, context.cluster().view(), out)
                         && StaleCatalogueGuard.admits(from, request, context)) {

@@ -130,7 +130,7 @@ public final class DataPlane {
 
     /**
      * Whether {@link #handle} may wait for the disk with this event. If not, a thread that must never block may call
-     * it.
+     * it. A request that will only be parked needs no disk yet.
      */
     public boolean mayWaitForDisk(DataEvent event) {
         return parts.diskWaits.arePossible(unwrap(event), clusterState)
@@ -231,6 +231,7 @@ public final class DataPlane {
             case DataEvent.Undeliverable lost -> parts.messages.undeliverable(lost.to(), lost.message(), context);
             case DataEvent.Persisted persisted -> writeEnded(persisted.writeId(), ReplicaStatus.OK, context);
             case DataEvent.PersistFailed failed -> {
+                // The sorted views have applied the write, which the store may now lack.
                 parts.sortedViews.dropAll();
                 ReplicaStatus why = failed.full() ? ReplicaStatus.STORAGE_FULL : ReplicaStatus.STORAGE_BROKEN;
                 writeEnded(failed.writeId(), why, context);
@@ -330,7 +331,8 @@ public final class DataPlane {
      * Tells the control plane, once for each topology, that all requests begun under an older one have been answered. A
      * ring transition waits for this report from every loop.
      *
-     * <p>The report also waits until this loop knows the purge fences.
+     * <p>The report also waits until this loop has learned which tombstones were purged, because until then it refuses
+     * writes as a new owner.
      */
     private void reportCaughtUp(PlaneEffects out) {
         long epoch = clusterState.view().topology().epoch();

@@ -59,6 +59,7 @@ final class DiskWaits {
             case DataEvent.Put put -> isNeededFor(put.command().key(), clusterState);
             case DataEvent.Received received -> arePossible(received.message(), clusterState);
             case DataEvent.ReadEnded ended -> ended.read().mayWaitAtEnd();
+            // The waiters of a joined write are registered under the ids of its parts, which are not looked up here.
             case DataEvent.Persisted persisted ->
                 bundles.isJoined(persisted.writeId()) || writeWaiters.mayWaitForDisk(persisted.writeId());
             default -> true;
@@ -103,6 +104,7 @@ final class DiskWaits {
                 || (isOwner && !store.isInMemory(partition, key));
     }
 
+    /** A write of a strong or an indexed key may have to read the outbox entry that it replaces. */
     private boolean mayReadOutbox(Key key, int partition, ClusterState clusterState) {
         return outbox.hasAny(partition)
                 && (clusterState.policy(key) == ConflictPolicy.STRONG

@@ -75,15 +75,16 @@ public final class ExplainOperation {
                     pending.set(
                             node,
                             answerOf(own == null ? ReplicaStatus.STORAGE_BROKEN : own.status()),
-                            null,
-                            false,
+                            /* state= */ null,
+                            /* hinted= */ false,
                             context);
                 } else {
                     pending.set(node, "ok", own.state(), own.hinted(), context);
                 }
             } else {
                 boolean isDown = liveness(node, context) == Liveness.State.DOWN;
-                pending.set(node, isDown ? "down" : NO_ANSWER, null, false, context);
+                // This entry fixes the node's place in the order, and stays if no reply replaces it.
+                pending.set(node, isDown ? "down" : NO_ANSWER, /* state= */ null, /* hinted= */ false, context);
                 if (!isDown && hasRoom) {
                     long id = effects.nextId(RequestOrigin.BACKGROUND);
                     Message get = new Message.ReplicaGet(id, key, /* knownDigest= */ 0);
@@ -120,7 +121,7 @@ public final class ExplainOperation {
         @Override
         public void failed(long id, NoReply why, EventContext context) {
             if (why == NoReply.UNDELIVERABLE) {
-                pending.set(node, "down", null, false, context);
+                pending.set(node, "down", /* state= */ null, /* hinted= */ false, context);
             }
             finishIfAnswered(pending, context, effects);
         }

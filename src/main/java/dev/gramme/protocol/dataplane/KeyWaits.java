@@ -47,7 +47,10 @@ public final class KeyWaits implements Wait.Observer {
         byKey.putIfAbsent(key, wait);
     }
 
-    /** The lock that a transaction holds on the key; null if there is none, or if it is not in this node's memory. */
+    /**
+     * The lock that a transaction holds on the key; null if there is none, or if it is not in this node's memory. A
+     * mere report must not make the loop wait for the disk.
+     */
     @Override
     public @Nullable KeyLock knownLock(Key key) {
         int partition = cluster.partitionOf(key);

@@ -53,7 +53,7 @@ final class LocalIndexStore implements IndexStore {
 
     @Override
     public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
-        return store.list(partition, range, maxKeys, false, wallMillis);
+        return store.list(partition, range, maxKeys, /* withStates= */ false, wallMillis);
     }
 
     @Override

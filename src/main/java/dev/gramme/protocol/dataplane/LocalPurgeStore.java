@@ -45,7 +45,7 @@ final class LocalPurgeStore implements PurgeStore {
     /** The least that an entry counts towards the size of a page. It is low, because candidates are only inspected. */
     private static final int MIN_ENTRY_BYTES = 128;
     /** The pause after a failure to mark a partition incomplete. Otherwise each tick would retry and log it. */
-    private static final int CHECKPOINT_RETRY_MILLIS = 1_000;
+    private static final int MARKER_RETRY_MILLIS = 1_000;
 
     private static final System.Logger LOG = System.getLogger(LocalPurgeStore.class.getName());
 
@@ -57,7 +57,7 @@ final class LocalPurgeStore implements PurgeStore {
     private final IncompletePartitions incompletePartitions;
     private final BiPredicate<Key, VersionSet> isKept;
     private final QuarantinePlanner quarantine;
-    private long nextCheckpointNanos = Long.MIN_VALUE;
+    private long nextMarkerNanos = Long.MIN_VALUE;
 
     /** @param isKept tells which states must stay, whatever their age */
     LocalPurgeStore(
@@ -117,6 +117,7 @@ final class LocalPurgeStore implements PurgeStore {
 
     @Override
     public boolean isWritable() {
+        // A purge frees space, so a full disk must take part.
         return store.takesDeletes();
     }
 
@@ -146,11 +147,13 @@ final class LocalPurgeStore implements PurgeStore {
                     List<Key> keys = page == null
                             ? List.of()
                             : page.keys().stream().map(KeyDigest::key).toList();
+                    // The purge goes on to check these keys on the loop, which must not wait for the disk then.
                     reads.load(BackgroundWork.PURGES, keys, at, loaded -> then.accept(page));
                 },
                 at -> purgeableKeys(partition, after, maxBytes, maxKeys, ageMillis, at, then));
     }
 
+    /** Fetches the keys in one read, and then singly those that it has left out of memory. */
     @Override
     public void load(int partition, List<KeyDigest> keys, EventContext event, Consumer<EventContext> then) {
         List<Key> missing = keys.stream()
@@ -284,6 +287,7 @@ final class LocalPurgeStore implements PurgeStore {
                     notWritten);
             return false;
         }
+        // The quarantine takes away versions of this actor, and an actor may write only while it has them all.
         dots.renewActor();
         return true;
     }
@@ -298,9 +302,9 @@ final class LocalPurgeStore implements PurgeStore {
         boolean isFound = quarantine.findMinted(partition, event);
         // The search takes several ticks, and the partition may hold deleted values until its quarantine. Mark it
         // incomplete now, so that reads do not rely on it meanwhile.
-        boolean needsCheckpoint = !isFound && !incompletePartitions.isIncomplete(partition);
-        if (needsCheckpoint && event.nanos() >= nextCheckpointNanos && !prepareQuarantine(partition)) {
-            nextCheckpointNanos = event.nanosIn(CHECKPOINT_RETRY_MILLIS);
+        boolean needsMarker = !isFound && !incompletePartitions.isIncomplete(partition);
+        if (needsMarker && event.nanos() >= nextMarkerNanos && !prepareQuarantine(partition)) {
+            nextMarkerNanos = event.nanosIn(MARKER_RETRY_MILLIS);
         }
         return isFound;
     }
@@ -332,6 +336,7 @@ final class LocalPurgeStore implements PurgeStore {
     @Override
     public HintDrops hintDrops(int partition, PurgeFence fence, boolean minted) {
         HintDrops drops = quarantine.withoutHints(partition, fence, minted);
+        // The dropped hints may have versions of the hint actor, which may write only while it has them all.
         if (!drops.mutations().isEmpty()) {
             dots.renewHintActor();
         }

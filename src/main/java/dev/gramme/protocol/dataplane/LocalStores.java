@@ -72,7 +72,7 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, FileTrans
     public @Nullable Page page(int partition, @Nullable Key after, @Nullable Key until, int maxBytes) {
         try {
             return store.scan(partition, after, until, maxBytes, ReplicaStore.LEAST_ENTRY_BYTES)
-                    .withDigests(true);
+                    .withDigests(/* withStates= */ true);
         } catch (StoreBrokenException e) {
             return null;
         }
@@ -126,6 +126,7 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, FileTrans
         return store.isWritable();
     }
 
+    /** Handing data on to its owners frees space, so a full disk takes those writes as it takes deletes. */
     @Override
     public boolean takesHandoffs() {
         return store.takesDeletes();

@@ -19,9 +19,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys of one partition that hold versions which this process has minted, for the {@link QuarantinePlanner}.
- * Another thread reads the {@linkplain MintedKeys ranges of tokens} in which there may be such keys, page by page. Keys
- * that are written meanwhile are noted as they come. The search ends early when it has found more than can be kept.
+ * Finds the keys of one partition that hold versions which this process has minted (created as their
+ * coordinator). The {@link QuarantinePlanner} keeps them when it sets the rest of the partition aside.
+ *
+ * <p>Another thread reads the {@linkplain MintedKeys ranges of tokens} in which there may be such keys, page by page.
+ * Keys that are written meanwhile are noted as they come. The search ends early when it has found more than can be
+ * kept.
  */
 final class MintedKeySearch {
     private static final int PAGE_BYTES = 1 << 20;
@@ -57,6 +60,7 @@ final class MintedKeySearch {
         this.maxBytes = maxBytes;
     }
 
+    /** Notes a write, whose key the search may have passed already. One key more than can be kept is enough. */
     void written(Mutation.SetState set) {
         if (set.partition() == partition
                 && writtenMeanwhile.size() <= QuarantinePlanner.MAX_MUTATIONS
@@ -99,6 +103,7 @@ final class MintedKeySearch {
                 return new Page(entries, entries.getLast().key());
             }
         }
+        // Fewer ranges than were asked for are the last ones.
         return new Page(
                 entries, ranges.size() < PAGE_RANGES ? null : ranges.getLast().end());
     }

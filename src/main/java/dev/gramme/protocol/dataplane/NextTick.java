@@ -130,12 +130,14 @@ final class NextTick {
             return !isOfCoordinator(received.message());
         }
         if (event instanceof DataEvent.ClientRequest) {
+            // A restore comes from a client, but is carried on by a polling task.
             return event instanceof DataEvent.Restore;
         }
         if (event instanceof DataEvent.ReadEnded ended) {
             return ended.read().work() != null;
         }
         if (event instanceof DataEvent.Loaded loaded) {
+            // Only a load for a get is known to be the step of a request.
             return loaded.get() == null;
         }
         return !(event instanceof DataEvent.Persisted

@@ -106,6 +106,7 @@ final class PartitionHandoffs {
         transferSource.tick(context);
         fileSender.tick(context);
         incomingTransfers.tick(context);
+        // The cleanup has turned a page into hints, and waits for their delivery. So that must not stay paused.
         if (partitionCleanup.tick(context)) {
             hintDelivery.hintsAdded();
         }

@@ -32,6 +32,7 @@ public record PlainStates(long actor, long wallMillis) implements FileTransferSt
                 && !needsOutbox(key, state);
     }
 
+    /** The same test on a summary of many states. It can't look into registers, so any register fails it. */
     @Override
     public boolean keepsAll(StateTraits traits) {
         return !traits.mayHaveSeen(actor)

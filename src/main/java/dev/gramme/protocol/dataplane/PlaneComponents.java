@@ -150,6 +150,7 @@ final class PlaneComponents {
         this.sortedViews = new SortedViews(
                 store, incompletePartitions, settings.heapBytes() / SortedViews.HEAP_DIVISOR / settings.loops());
         this.replica = new Replica(self, store, hints, dots, incompletePartitions, sortedViews);
+        // A read from a hung disk would stop the whole loop. If it fails instead, requests go on to other replicas.
         replica.stateView().failReadsWhile(loads::isHung);
         Acceptor acceptor = new Acceptor(self, replica.stateView(), incompletePartitions, dots);
         this.coordinator = new Coordinator(
@@ -217,7 +218,11 @@ final class PlaneComponents {
         LocalIndexStore indexStore =
                 new LocalIndexStore(replica, store, coordinator, incompletePartitions, exchanges.initiator());
         this.indexCheckTrigger = new IndexCheckTrigger(
-                self, loop == 0, incompletePartitions, exchanges.initiator()::takeRecovery, topology);
+                self,
+                /* watchesRing= */ loop == 0,
+                incompletePartitions,
+                exchanges.initiator()::takeRecovery,
+                topology);
         this.indexes = new IndexUpkeep(
                 self,
                 loopPartitions,
@@ -293,6 +298,7 @@ final class PlaneComponents {
                 .add(purge::tick, purge::isBusy);
     }
 
+    /** A file transfer bypasses the log, so those who follow the writes have seen nothing of its keys. */
     private void receivedAsFile(int partition) {
         indexes.receivedAsFile(partition);
         sortedViews.dropAll();

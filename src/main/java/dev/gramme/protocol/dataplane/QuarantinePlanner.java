@@ -77,7 +77,10 @@ final class QuarantinePlanner {
         }
     }
 
-    /** See {@link PurgeStore#findOwnVersions}. */
+    /**
+     * Takes a step of the search, and returns whether it has ended. A failure ends it too, and {@link
+     * #mintedInThisBoot} then returns null. See {@link PurgeStore#findOwnVersions}.
+     */
     boolean findMinted(int partition, EventContext event) {
         MintedKeySearch current = search;
         if (current == null || event.nanos() - abandonedNanos >= 0) {
@@ -150,6 +153,7 @@ final class QuarantinePlanner {
      */
     PurgeStore.HintDrops withoutHints(int partition, PurgeFence fence, boolean keepsMinted) {
         BoundedMutations drops = new BoundedMutations();
+        // A hint whose drop is not durable yet is not listed below, but a crash would bring it back.
         boolean all = !hints.mayReappear(partition);
         for (NodeId owner : hints.counts().keySet()) {
             try {
@@ -172,7 +176,8 @@ final class QuarantinePlanner {
         for (int limit = FIRST_HINTS; ; limit *= 2) {
             List<Hints.Hint> kept = hints.first(owner, partition, limit);
             for (Hints.Hint hint : kept.subList(seen, kept.size())) {
-                // A hint without a state refers to the state that this node holds as an owner.
+                // A hint without a state refers to this node's own replica, so it has no fence of its own. Any other
+                // stays if it is fresh, or holds nothing but minted versions.
                 boolean isReference = hint.state().isEmpty();
                 boolean isFresh = !isReference && replica.isHintFenceAtLeast(hint.key(), fence);
                 VersionSet retained = keepsMinted ? replica.mintedInThisBoot(hint.state()) : VersionSet.EMPTY;

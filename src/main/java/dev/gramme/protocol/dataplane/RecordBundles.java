@@ -74,6 +74,7 @@ final class RecordBundles {
                 requests.computeIfAbsent(
                                 new Destination(to, record.bucket(), record.name()), first -> new ArrayList<>())
                         .add(request);
+                // A joined message is dropped as a whole, so it must last as long as any part is of use.
                 lastDeadline = Math.max(lastDeadline, deadline);
             } else if (withReplies
                     && effect instanceof DataEffect.Send(NodeId to, Message.KeyReply reply, long deadline)) {

@@ -43,6 +43,7 @@ public final class RequestIds {
 
     /** The loop that has sent the request with this id, if this boot has. Any other id also maps to some loop. */
     public static int loopOf(long id, int loops) {
+        // Senders set these two flags in the highest bits of an id. They are no part of the loop's number.
         return (int) ((id & ~RetiredBuckets.KNOWN & ~RepairRequest.OF_REBUILD) >>> SEQUENCE_BITS)
                 / ORIGINS.length
                 % loops;

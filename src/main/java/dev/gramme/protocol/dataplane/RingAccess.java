@@ -52,6 +52,7 @@ final class RingAccess {
         if (view.topology().settled().version() == 0 && view.topology().target() == null) {
             return "this node is not in the ring yet: it has not heard of one";
         }
+        // A joining node waits until all members know of it, because until then they ignore its messages.
         if (view.serves(self)) {
             return "this node is not in the ring yet: the change that adds it has only just begun";
         }
@@ -96,7 +97,12 @@ final class RingAccess {
             case Message.Requests several -> throw new IllegalArgumentException("not a single request: " + several);
             case VoteRequest vote -> Vote.abstention(vote.id(), ReplicaStatus.NOT_OWNER);
             case Message.ReplicaGet get ->
-                new Message.ReplicaGetReply(get.id(), ReplicaStatus.NOT_OWNER, false, false, VersionSet.EMPTY);
+                new Message.ReplicaGetReply(
+                        get.id(),
+                        ReplicaStatus.NOT_OWNER,
+                        /* unchanged= */ false,
+                        /* hinted= */ false,
+                        VersionSet.EMPTY);
         };
     }
 }

@@ -97,6 +97,10 @@ final class StaleCatalogueGuard {
         return true;
     }
 
+    /**
+     * Returns null if the request shows that its sender knows the bucket to be strong: it is a vote, a forwarded read,
+     * or a put with preconditions, which such a sender adds to every put.
+     */
     private static Message.@Nullable KeyReply refusalIfPlain(Message.KeyRequest request) {
         return switch (request) {
             case Message.CoordinatePut put ->
@@ -105,7 +109,12 @@ final class StaleCatalogueGuard {
                         : new Message.CoordinatePutReply(put.id(), REFUSAL);
             case Message.ReplicaPut put -> new Message.ReplicaPutReply(put.id(), ReplicaStatus.BUCKET_IS_STRONG);
             case Message.ReplicaGet get ->
-                new Message.ReplicaGetReply(get.id(), ReplicaStatus.BUCKET_IS_STRONG, false, false, VersionSet.EMPTY);
+                new Message.ReplicaGetReply(
+                        get.id(),
+                        ReplicaStatus.BUCKET_IS_STRONG,
+                        /* unchanged= */ false,
+                        /* hinted= */ false,
+                        VersionSet.EMPTY);
             case VoteRequest vote -> null;
             case Message.Requests several -> throw new IllegalArgumentException("not a single request: " + several);
         };

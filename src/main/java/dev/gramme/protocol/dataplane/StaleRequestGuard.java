@@ -92,6 +92,7 @@ public final class StaleRequestGuard {
     }
 
     boolean refuses(KeyCommand command) {
+        // The guard has no catalogue, so it knows a strong write by its preconditions.
         boolean isStrong = command instanceof PutCommand put && put.mode() instanceof Preconditions;
         return refused == Refused.ALL_WRITES || (isStrong && refused == Refused.STRONG_WRITES);
     }

@@ -15,6 +15,10 @@ import java.util.function.LongSupplier;
  */
 final class Tasks {
 
+    /**
+     * @param polls false for a task that names its deadlines. Its effects, such as a request's timeout, are no reason
+     *     for frequent ticks
+     */
     private record Task(Consumer<EventContext> tick, boolean polls) {}
 
     private final List<Task> tasks = new ArrayList<>();

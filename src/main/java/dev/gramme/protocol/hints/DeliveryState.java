@@ -25,10 +25,10 @@ final class DeliveryState {
     /** Whether a hint of the current batch could not be read or delivered. */
     boolean failed;
 
-    /** Whether the last look for hints found none in this loop. */
+    /** Whether the last look for hints found none in this loop. The pause is then no backoff, and new hints end it. */
     boolean isDrained;
 
-    /** When the current batch was sent. */
+    /** When the current batch was sent. The pause after it grows with the time that it has taken. */
     long sentNanos;
     /**
      * The partition with which the next batch begins. After a failure, that is the one after the failed batch, so that

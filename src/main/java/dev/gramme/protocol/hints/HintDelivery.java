@@ -302,6 +302,7 @@ public final class HintDelivery {
         int partitions = topology.settled().partitions();
         LoopPartitions loopPartitions = context.loopPartitions();
         List<Hints.Hint> selected = new ArrayList<>(owner.limit);
+        // The position begins at 0, which may belong to another loop.
         int partition = owner.partition < partitions
                 ? Math.max(loopPartitions.first(), owner.partition)
                 : loopPartitions.first();

@@ -161,6 +161,7 @@ final class HintExpiry {
                 p = loopPartitions.after(p)) {
             List<NodeId> others = others(topology, p, owner);
             if (!others.isEmpty() && others.stream().allMatch(other -> isUp(other, event) && hasRoom(other))) {
+                // A pointer can just be dropped if this node owns the key and no ring change may take its replica away.
                 boolean keepsCopy =
                         others.contains(context.self()) && topology.quorums(p).size() == 1;
                 long room = maxBytes - readBytes;

@@ -28,7 +28,7 @@ public interface Hints extends HintedStates {
      *
      * @param maxBytes approximate size of the states after which no further hint follows; all returned hints are in
      *     memory
-     * @return without hints that can't be read now
+     * @return the hints that can be read now; any others are skipped
      */
     List<Hint> next(NodeId owner, int partition, int limit, long maxBytes);
 

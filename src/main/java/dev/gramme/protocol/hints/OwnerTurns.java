@@ -17,6 +17,7 @@ final class OwnerTurns {
     /** Returns the owners in the order in which they are served now, beginning after the one that was served last. */
     List<NodeId> order(Collection<NodeId> owners) {
         List<NodeId> order = new ArrayList<>(owners);
+        // If the last owner has no hints left, or there was none, its index is -1 and the order stays.
         Collections.rotate(order, -(order.indexOf(last) + 1));
         return order;
     }

@@ -123,7 +123,11 @@ public final class IndexListing {
 
     private Reading<?> list(KeyRange range, RequestOptions left) {
         return Reading.list(new ListCommand.Keys(
-                        range.firstPartition(partitions), range, asked.limit() - found.size(), false, left))
+                        range.firstPartition(partitions),
+                        range,
+                        asked.limit() - found.size(),
+                        /* values= */ false,
+                        left))
                 .invoke(outcome -> {
                     if (outcome instanceof ListOutcome.Failed failed) {
                         throw new ReadFailedException(failed.failure(), failed.detail());

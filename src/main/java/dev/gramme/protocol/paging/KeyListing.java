@@ -51,6 +51,7 @@ public final class KeyListing {
     /** The pages from the last survey, by partition. */
     private Map<Integer, ListOutcome> surveyed = Map.of();
 
+    /** The partition before which the last survey ended; 0 if there was none. */
     private int surveyEnd;
 
     /** Whether the page must end here, because an entry did not fit or a partition has failed. */
@@ -90,8 +91,10 @@ public final class KeyListing {
 
     /** Returns twice as many partitions as are likely to fill the page; 0 if a survey would not help now. */
     private int partitionsToSurvey() {
-        // A survey brings a few names of each partition, but no values.
+        // A survey brings a few names of each partition, but no values. So it pays if partitions have fewer than four
+        // keys on average, or, for a listing of values, if most are empty.
         boolean isSparse = entries.size() < (position.values() ? 1 : 4) * partitionsRead;
+        // There is no estimate until a whole partition has been read, and no new survey until the last is used up.
         if (!isSparse
                 || position.isWithinPartition()
                 || position.partition() <= firstWholePartition
@@ -165,6 +168,7 @@ public final class KeyListing {
                 case ListOutcome.Keys page -> {
                     partitionsRead++;
                     if (!takeAll(partition, page)) {
+                        // This partition has more, so the pages of further ones would be dropped again.
                         atOnce = 1;
                         return;
                     }
@@ -205,6 +209,7 @@ public final class KeyListing {
                     ? 0
                     : StateCodec.sizeHint(entry.value().versions());
             if (entries.size() >= position.limit() || !ReadWindow.fitsPage(valueBytes, bytes)) {
+                // If nothing of this partition has fitted, the last entry is of an earlier one, and the position stays.
                 if (entries.size() > before) {
                     position = position.behind(partition, entries.getLast().name());
                 }

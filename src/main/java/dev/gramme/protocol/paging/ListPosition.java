@@ -146,12 +146,13 @@ public record ListPosition(
     private static ListPosition read(ByteReader in, String bucket, int partitions) {
         KeyRange range = switch (in.u8("format")) {
             case FORMAT -> new KeyRange(bucket, in.bytes("prefix"), in.bytes("key"));
-            case FORMAT_OF_RECORDS -> ListCodec.readRange(in, true);
+            case FORMAT_OF_RECORDS -> ListCodec.readRange(in, /* hasRecords= */ true);
             default -> throw in.malformed("another format");
         };
         if (!range.bucket().equals(bucket)) {
             throw in.malformed("another bucket");
         }
+        // A cursor comes from a client, who can forge the checksum. With a limit of 0 the listing would never advance.
         int limit = Math.max(1, in.count("limit", MAX_LIMIT));
         boolean values = in.flag("values");
         int r = in.count("r", Integer.MAX_VALUE);

@@ -45,7 +45,10 @@ public final class ReadAhead<T> {
         reads.add(Reading.of(Optional.of(result)));
     }
 
-    /** Returns the results before the first read that must be repeated. */
+    /**
+     * Returns the results up to the first read whose failure can wait. The caller repeats that one and the later ones,
+     * and it is then the first, with all the memory.
+     */
     public Reading<List<T>> results() {
         return reads.isEmpty()
                 ? Reading.of(List.of())

@@ -10,7 +10,8 @@ public final class ReadFailedException extends RuntimeException {
     private final Failure failure;
 
     public ReadFailedException(Failure failure, String detail) {
-        super(detail, null, false, false);
+        // An expected outcome that becomes an error response, so it needs no stack trace.
+        super(detail, /* cause= */ null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
         this.failure = failure;
     }
 

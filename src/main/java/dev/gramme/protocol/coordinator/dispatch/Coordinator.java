@@ -145,7 +145,11 @@ public final class Coordinator {
         route(CommandRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
     }
 
-    /** Whether this node knows the time well enough for the write. */
+    /**
+     * Whether this node knows the time well enough for the write.
+     *
+     * @param dated {@code asked} with this node's time. Their expiries differ if a time to live applies
+     */
     private static boolean canDate(PutCommand asked, PutCommand dated, EventContext event) {
         long expiresMillis = dated.action().expiresMillis();
         ConflictPolicy policy = event.cluster().policy(dated.key());
@@ -233,6 +237,7 @@ public final class Coordinator {
     public void renew(long client, Renewal renewal, EventContext event) {
         PutRequest request = PutRequest.of(new ReplyTarget.Client(client), renewal, event);
         Optional<Rejection> rejection = event.cluster().view().rejectionOf("renewing an expiry", Formats.RENEWALS);
+        // The renewal was made for a bucket that was not strong. Carried out now, it would bypass Paxos.
         if (event.cluster().policy(renewal.key()) == ConflictPolicy.STRONG) {
             request.answer(
                     new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket has just become strong: try again"), event);

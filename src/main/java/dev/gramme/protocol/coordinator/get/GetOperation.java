@@ -95,6 +95,7 @@ public final class GetOperation extends Operation {
         this.deadlineNanos = request.deadlineNanos();
         PurgeFence purgedFence = event.cluster().purgeFences().purgedFence(partition);
         this.attempts = new ReadAttempts(partition, request.needed(), purgedFence, context.latency());
+        // A write follows within the same timeout. Waiting for a silent owner to the end would leave it no time.
         long missDeadlineNanos = precedesWrite ? event.nanos() + (deadlineNanos - event.nanos()) / 2 : deadlineNanos;
         this.owners = new OwnersFirst(event.cluster().view().ring().owners(partition), attempts, missDeadlineNanos);
         this.replicas = new ReplicaReader(id, request, candidates, attempts, context);
@@ -247,6 +248,7 @@ public final class GetOperation extends Operation {
     @Override
     public void wake(EventContext event) {
         if (event.nanos() >= deadlineNanos) {
+            // The get may have R answers, and only have waited for an owner. That is no timeout.
             if (phase == Phase.READING) {
                 answerIfDecided(event);
             }
@@ -329,8 +331,7 @@ public final class GetOperation extends Operation {
         }
         Ring ring = event.cluster().view().ring();
         // Nothing was found, but an owner's replica is damaged or unreadable. "Not found" could hide a lost value, so
-        // ask
-        // all other owners, and fail unless one of them has the key or is intact.
+        // ask all other owners, and fail unless one of them has the key or is intact.
         if (phase == Phase.READING && attempts.isAbsenceInDoubt(ring)) {
             replicas.askRemainingOwners(event);
         }
@@ -374,6 +375,7 @@ public final class GetOperation extends Operation {
             return;
         }
         schedule.disarmHedge();
+        // An owner is still unasked if it had no room for another message. No event reports new room, so poll.
         boolean areAllAsked = owners.unasked(view).isEmpty();
         schedule.reviewAt(areAllAsked ? untilNanos : Math.min(untilNanos, event.nanosIn(OVERLOAD_POLL_MILLIS)));
     }

@@ -58,7 +58,8 @@ final class GetSchedule {
      * Sets when the next replica is asked.
      *
      * @param hedgeDelayNanos how long those that were asked may take
-     * @param isFallback whether the next one is no owner, or is suspected
+     * @param isFallback whether the next one is a spare node or a suspect, which is not asked before {@link
+     *     #fallbackNanos}
      */
     void armHedge(long nowNanos, long hedgeDelayNanos, boolean isFallback) {
         hedgeNanos = nowNanos + hedgeDelayNanos;

@@ -45,6 +45,7 @@ final class OwnersFirst {
         if (haveQuorum() || !isAnySubstituted()) {
             return List.of();
         }
+        // The get has R answers, but no owner vouches for them. Only then is a suspect worth its likely timeout.
         boolean needsSuspects = attempts.tracker().isEnoughWithIncomplete() && !isConfirmed();
         return owners.stream()
                 .filter(owner -> attempts.of(owner) == null)
@@ -83,6 +84,7 @@ final class OwnersFirst {
         return attempts.tracker().waiting() == 0;
     }
 
+    /** Whether one of these owners has yet to be asked, or to answer. */
     private boolean isAnyPending(Predicate<NodeId> among) {
         return owners.stream()
                 .filter(among)

@@ -33,7 +33,10 @@ final class ReadAttempt {
     /** The digest of {@link #found}; 0 until it is needed. */
     long foundDigest;
 
-    /** The answer whose digest the requests to this replica carry. It is set once, because replies may come late. */
+    /**
+     * The answer whose digest the requests to this replica carry, and for which its reply "unchanged" stands. It is set
+     * only once, or a late reply to an earlier request would be taken for another state.
+     */
     @Nullable
     ReadAttempt baseline;
 

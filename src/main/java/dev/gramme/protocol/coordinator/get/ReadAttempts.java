@@ -109,7 +109,7 @@ final class ReadAttempts {
         return tracker.merged();
     }
 
-    /** The first owner whose answer counted; null if there is none. */
+    /** The first owner whose answer counted, which is preferred for the client's next put; null if there is none. */
     @Nullable
     NodeId fastest() {
         return fastest;

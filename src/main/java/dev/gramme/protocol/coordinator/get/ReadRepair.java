@@ -52,7 +52,7 @@ final class ReadRepair {
             } else {
                 // No reply is awaited: the next read, or anti-entropy, repairs what this message does not.
                 long id = event.nextId(key.bucket());
-                event.out().send(attempt.node, new Message.ReplicaPut(id, key, merged, null, fence));
+                event.out().send(attempt.node, new Message.ReplicaPut(id, key, merged, /* hintFor= */ null, fence));
             }
         }
     }

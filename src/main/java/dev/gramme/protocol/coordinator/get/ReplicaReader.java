@@ -56,6 +56,7 @@ final class ReplicaReader {
     static List<NodeId> candidatesFor(GetRequest request, EventContext event, CoordinatorContext context) {
         List<NodeId> nodes =
                 ReplicaSelector.forReads(request.partition(), request.strict(), request.quorum(), event, context);
+        // Reading this node's own replica would block the loop on a stalled disk, so it comes after the other owners.
         if (context.ownDisk().isBypassed(request.key(), event.cluster())) {
             ReplicaSelector.moveSlowOwnersBack(nodes, request.partition(), event.cluster(), context.self()::equals);
         }
@@ -166,6 +167,8 @@ final class ReplicaReader {
 
     /** Asks another node for its state, for the first time or again. */
     void askForState(ReadAttempt attempt, EventContext event) {
+        // The replica has answered with a digest that matches no state. This is a new request, whose wait begins now. A
+        // repeated one keeps its time, so that the replica's latency includes the silence.
         if (attempt.digest != null) {
             attempt.digest = null;
             attempt.askedNanos = event.nanos();
@@ -174,6 +177,7 @@ final class ReplicaReader {
         if (attempt.baseline == null) {
             attempt.baseline = attempts.firstMerged();
         }
+        // The digest 0 means that no state is known yet, so the replica must send its own.
         send(attempt.node, attempt.baseline == null ? 0 : digestOf(attempt.baseline), event);
     }
 

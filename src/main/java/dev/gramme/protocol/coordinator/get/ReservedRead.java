@@ -23,7 +23,9 @@ public final class ReservedRead implements GetRequest.Requester {
     private final GetRequest.Requester requester;
     private final Reservation memory;
     private final boolean isDocument;
+    /** The part of {@link #memory} that is charged for the state, so that it can be released alone. */
     private Reservation held = Reservation.UNCOUNTED;
+
     private long heldBytes;
 
     public ReservedRead(GetRequest.Requester requester, Reservation memory, ConflictPolicy policy) {
@@ -38,6 +40,7 @@ public final class ReservedRead implements GetRequest.Requester {
     }
 
     private boolean reserve(long sizeBytes) {
+        // A get calls this after each reply, mostly with the same merged state, which must be charged only once.
         if (sizeBytes <= heldBytes) {
             return true;
         }

@@ -37,6 +37,7 @@ final class ForwardedPage extends Operation {
             long deadlineNanos,
             EventContext event,
             CoordinatorContext context) {
+        // A page is never written anywhere, so it takes the highest fence, which holds up no purge.
         super(event.nextId(plan.command().bucket()), plan.command().partition(), PurgeFence.HIGHEST);
         this.receiver = receiver;
         this.command = (ListCommand.Keys) plan.command();
@@ -55,6 +56,10 @@ final class ForwardedPage extends Operation {
         context.operations().stepped(this);
     }
 
+    /**
+     * Allows for the round trip to the owner and for its own to the others, but leaves half of the remaining time for
+     * {@link #listHere}.
+     */
     private void renewTimeout(EventContext event) {
         int roundTripMillis = event.cluster().sites().roundTripMillis();
         giveUpNanos = Math.min(
@@ -107,6 +112,7 @@ final class ForwardedPage extends Operation {
         }
     }
 
+    /** A large page is still arriving. A hedge would only fetch it twice. */
     @Override
     public void progressed(NodeId node, EventContext event) {
         hedge.cancel();

@@ -16,6 +16,7 @@ final class KeyPageMerge {
     private record Agreement(KeyPage.ListedKey key, int pages) {
         Agreement with(Agreement other) {
             boolean isSame = key.digest() == other.key.digest();
+            // Usually one owner sends the state, and the others only its digest. A digest of 0 stands for none.
             VersionSet state = key.state() == null ? other.key.state() : key.state();
             return new Agreement(
                     new KeyPage.ListedKey(
@@ -53,10 +54,14 @@ final class KeyPageMerge {
         }
         List<KeyPage.ListedKey> keys = new ArrayList<>(Math.min(maxKeys, byName.size()));
         for (Agreement found : byName.values()) {
+            // The union can be longer than each page. Cut it, and let the next page begin after its last key.
             if (keys.size() == maxKeys) {
                 return new KeyPage(keys, keys.getLast().name());
             }
-            keys.add(found.pages == pages.size() ? found.key : new KeyPage.ListedKey(found.key.name(), false));
+            keys.add(
+                    found.pages == pages.size()
+                            ? found.key
+                            : new KeyPage.ListedKey(found.key.name(), /* certain= */ false));
         }
         return new KeyPage(keys, end);
     }

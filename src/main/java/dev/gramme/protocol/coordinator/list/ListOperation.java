@@ -76,7 +76,7 @@ final class ListOperation extends Operation {
     private boolean isCallingOwnReplica;
 
     /** How long to wait for silent owners before asking again. It doubles each time. */
-    private long hedgeDelayNanos;
+    private long repeatGapNanos;
 
     private long askAgainNanos;
 
@@ -95,6 +95,7 @@ final class ListOperation extends Operation {
         this.command = plan.command();
         this.context = context;
         this.hedge = new PageHedge(RequestKind.PAGE, context);
+        // The comparison needs this node's own page to be asked for first. Otherwise each key takes a get.
         this.strong = plan.beginsAt(context.self()) && StrongPage.isPossible(command, event.cluster())
                 ? new StrongPage(context.proposer())
                 : null;
@@ -103,10 +104,10 @@ final class ListOperation extends Operation {
         this.strictRing = strict ? event.cluster().view().ring().version() : 0;
         this.candidates = plan.candidates();
         this.deadlineNanos = deadlineNanos;
-        this.hedgeDelayNanos = (context.limits().replicaTimeoutMillis()
+        this.repeatGapNanos = (context.limits().replicaTimeoutMillis()
                         + event.cluster().sites().roundTripMillis())
                 * EventContext.NANOS_PER_MILLI;
-        this.askAgainNanos = event.nanos() + hedgeDelayNanos;
+        this.askAgainNanos = event.nanos() + repeatGapNanos;
     }
 
     void start(EventContext event) {
@@ -166,6 +167,7 @@ final class ListOperation extends Operation {
     }
 
     private void readOwnPage(ListRequest request, EventContext event) {
+        // A local read can't be lost, so it is not repeated with the requests to silent owners.
         if (waiting.add(context.self())) {
             isCallingOwnReplica = true;
             context.local().list(request, event, this::ownPageRead);
@@ -222,10 +224,11 @@ final class ListOperation extends Operation {
         }
     }
 
+    /** A large page is still arriving. A hedge or a repeated request would only fetch it twice. */
     @Override
     public void progressed(NodeId node, EventContext event) {
         hedge.cancel();
-        askAgainNanos = event.nanos() + hedgeDelayNanos;
+        askAgainNanos = event.nanos() + repeatGapNanos;
     }
 
     @Override
@@ -351,6 +354,7 @@ final class ListOperation extends Operation {
                 new MergedPage(new KeyPage(listed, merged.last()), needed, oldestFence, strong != null), this, event);
     }
 
+    /** Fewer than R pages can't stand in for a get, so their states are dropped. */
     private KeyPage.ListedKey withAgreedState(KeyPage.ListedKey merged, EventContext event) {
         if (!hasEnoughPages()) {
             return merged.nameOnly();
@@ -389,8 +393,8 @@ final class ListOperation extends Operation {
             mergeFewerPagesOrFail(event);
             return;
         }
-        hedgeDelayNanos *= 2;
-        askAgainNanos = event.nanos() + hedgeDelayNanos;
+        repeatGapNanos *= 2;
+        askAgainNanos = event.nanos() + repeatGapNanos;
         List.copyOf(waiting).forEach(node -> ask(node, event));
         if (!isOnlySilentLeft) {
             ask(candidates.get(next++), event);

@@ -69,6 +69,7 @@ sealed interface ListPlan {
         if (candidates.size() >= leastCandidates) {
             return new Admitted(command, needed, candidates);
         }
+        // Some owners are up but run too old a version. Say so, since "can't be reached" would mislead.
         if (candidates.size() < owners.size()) {
             Optional<Rejection> rejection = cluster.view().rejectionOf("a listing", format);
             return new Refused(new GetOutcome.Failed(Failure.UNAVAILABLE, Rejection.toText(rejection)));

@@ -145,6 +145,8 @@ final class ListedKeyReads {
                     valueBytes += bytes;
                 }
             }
+            // There is no room for this key now, so the page ends before it. If it is the first, the listing would not
+            // advance, so that fails below.
             case GetOutcome.Failed failed
             when position > 0 && (failed.equals(GetOutcome.NO_MEMORY) || failed.failure() == Failure.OVERLOADED) ->
                 end = Math.min(end, position);

@@ -13,6 +13,7 @@ import java.util.function.Function;
  *
  * @param owners the R of the listing
  * @param fence the lowest of the pages' fences
+ * @param isStrong whether the states were compared as a {@link StrongPage}
  * @param toAnswer turns the keys, once they are read, into the client's answer
  */
 record MergedPage(

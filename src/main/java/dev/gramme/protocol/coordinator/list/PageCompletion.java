@@ -43,6 +43,7 @@ final class PageCompletion extends Operation {
             long deadlineNanos,
             EventContext event,
             CoordinatorContext context) {
+        // This operation writes nothing, so it takes the highest fence, which holds up no purge.
         super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), PurgeFence.HIGHEST);
         this.client = client;
         this.command = command;
@@ -102,6 +103,7 @@ final class PageCompletion extends Operation {
         int partitions = event.cluster().view().ring().partitions();
         Key key = Key.of(command.range().bucket(), listed.name(), partitions);
         event.out().reads().loadFor(new GetCommand(key, command.options()), event, at -> {
+            // The page may have failed or timed out while the key was read from the disk.
             if (!isAnswered) {
                 // Reads may have switched to a ring with another N since the pages were requested.
                 int r = ListPlan.quorumOf(command, at.cluster());

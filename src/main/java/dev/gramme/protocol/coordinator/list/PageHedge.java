@@ -30,15 +30,18 @@ final class PageHedge {
     }
 
     void asked(NodeId owner, EventContext event) {
+        // A silent owner may be asked again. Its wait still counts from the first request.
         askedNanos.putIfAbsent(owner, event.nanos());
         dueNanos = event.nanosIn(event.cluster().sites().extraMillis(owner))
                 + context.hedging().hedgeDelayNanos(kind, context.limits().replicaTimeoutMillis());
     }
 
     void answered(NodeId owner, Set<NodeId> silent, EventContext event) {
+        // This node's own page needs no network, and would make the hedge delay too short for the others.
         if (!owner.equals(context.self())) {
             context.hedging().answered(kind, owner, askedNanos.getOrDefault(owner, event.nanos()), event);
         }
+        // All but the overdue owner have answered. So it is slower than the others, and not just as loaded.
         if (overdue != null && silent.size() == 1 && silent.contains(overdue)) {
             context.hedging().overtaken(overdue, event.nanos());
         }

@@ -22,6 +22,7 @@ public final class Pages {
             case ListPlan.Admitted plan -> {
                 long deadlineNanos = event.nanosIn(command.options().timeoutMillis());
                 Client receiver = new Client(client, plan.command(), deadlineNanos, context);
+                // Only an owner can compare the states of a strong bucket by the page. Here each key would take a get.
                 if (StrongPage.isPossible(command, event.cluster()) && !plan.beginsAt(context.self())) {
                     new ForwardedPage(receiver, plan, deadlineNanos, event, context).start(event);
                 } else {
@@ -31,6 +32,10 @@ public final class Pages {
         }
     }
 
+    /**
+     * Merges a page of a strong bucket for the node that has forwarded it. A refusal gives no reason, because that node
+     * then lists the page itself, and so finds the proper error.
+     */
     public static void serve(
             NodeId from, Message.CoordinatePage request, EventContext event, CoordinatorContext context) {
         ListCommand.Keys command = new ListCommand.Keys(

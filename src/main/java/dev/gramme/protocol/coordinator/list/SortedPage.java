@@ -66,19 +66,24 @@ final class SortedPage {
                 isMerged(keys.range(), cluster));
     }
 
+    /** Whether the table is always-writable, so that a read merges the owners' versions of an item. */
     private static boolean isMerged(KeyRange range, ClusterState cluster) {
         return cluster.bucket(range.bucket()).policy() != ConflictPolicy.STRONG;
     }
 
     private KeyPage pageOf(ListReply.Sorted reply) {
         List<KeyPage.ListedKey> all = reply.positions().stream()
-                .map(position -> new KeyPage.ListedKey(new FullName(range.prefix(), position), false))
+                .map(position -> new KeyPage.ListedKey(new FullName(range.prefix(), position), /* certain= */ false))
                 .toList();
         return new KeyPage(
                 all, reply.hasMore() && !all.isEmpty() ? all.getLast().name() : null);
     }
 
-    /** Whether {@link #itemsToRead} has all items that belong in the page. */
+    /**
+     * Whether {@link #itemsToRead} has all items that belong in the page. A single reply means that R is 1, so there
+     * are no versions to merge. A digest covers the versions of all items of the partition key; 0 means that the owner
+     * does not know it, which proves no agreement.
+     */
     boolean isReliable(ClusterState cluster) {
         int owners = cluster.view().ring().owners(command.partition()).size();
         return (!isMerged(range, cluster) && replies.size() >= owners)
@@ -90,7 +95,10 @@ final class SortedPage {
 
     KeyPage itemsToRead() {
         return new KeyPage(
-                toRead.stream().map(name -> new KeyPage.ListedKey(name, false)).toList(), null);
+                toRead.stream()
+                        .map(name -> new KeyPage.ListedKey(name, /* certain= */ false))
+                        .toList(),
+                null);
     }
 
     /** @param read the values of {@link #itemsToRead}, which may end early */

@@ -37,6 +37,8 @@ final class StrongPage {
         if (!(command instanceof ListCommand.Keys keys && ListPlan.isStrong(keys, cluster))) {
             return false;
         }
+        // While the partition moves, a strong read needs a majority of the old and of the new owners. A listing asks
+        // only one of these sets.
         List<List<NodeId>> quorums = cluster.view().topology().quorums(command.partition());
         return quorums.size() == 1
                 && quorums.getFirst().stream()

@@ -44,10 +44,12 @@ public final class SurveyOperation extends Operation {
     private final ListCommand.Page command;
     private final CoordinatorContext context;
     private final RequestKind kind;
-    /** If so, the survey can only tell which partitions are empty. */
+    /** Whether each key needs its state. A survey brings none, so it can then only tell which partitions are empty. */
     private final boolean needsStates;
 
+    /** For a strict listing, the version of the ring in which those that answer must be owners; else 0. */
     private final long strictRing;
+
     private final long deadlineNanos;
 
     /** Beginning with {@link #partition}. */
@@ -62,6 +64,7 @@ public final class SurveyOperation extends Operation {
     private boolean isAnswered;
 
     private SurveyOperation(long client, ListCommand.Page command, EventContext event, CoordinatorContext context) {
+        // A survey writes nothing, so it takes the highest fence, which holds up no purge.
         super(event.nextId(command.bucket()), command.partition(), PurgeFence.HIGHEST);
         this.client = client;
         this.command = command;
@@ -103,6 +106,7 @@ public final class SurveyOperation extends Operation {
             candidates.sort(byRank);
             int needed =
                     command.options().quorum() == Quorum.LOCAL ? view.sites().majorityOf(owners) : r;
+            // With an R of 0, as in a ring without owners, the partition would pass for empty without any answer.
             partitions.add(new SurveyedPartition(Math.max(1, needed), candidates));
         }
     }
@@ -250,6 +254,7 @@ public final class SurveyOperation extends Operation {
 
     private void answer(EventContext event) {
         isAnswered = true;
+        // The survey has done without one overdue node. So that is slower than the others, and not just as loaded.
         if (event.nanos() < deadlineNanos && inFlight.size() == 1 && overdue.contains(inFlight.getFirst().node)) {
             context.hedging().overtaken(inFlight.getFirst().node, event.nanos());
         }

@@ -29,7 +29,12 @@ final class SurveyedPartition {
         return pages.size() < needed && pages.size() + awaited.size() + candidates.size() - asked >= needed;
     }
 
-    /** Returns one more owner to ask, which is awaited from now on; null if none is needed or left. */
+    /**
+     * Returns one more owner to ask, which is awaited from now on; null if none is needed or left, or if the remaining
+     * ones could not make up R anyway.
+     *
+     * @param overdue the nodes whose pages are no longer expected, though they count if they come
+     */
     @Nullable
     NodeId nextOwner(Set<NodeId> overdue) {
         int expected = pages.size();
@@ -62,6 +67,7 @@ final class SurveyedPartition {
         List<KeyPage> listed = new ArrayList<>(pages.size());
         boolean isEmpty = true;
         for (ListReply.Page page : pages) {
+            // A page that names its last key was cut short, so the partition has more keys than a survey brings.
             if (!(page instanceof ListReply.Keys reply) || reply.page().last() != null) {
                 return null;
             }
@@ -75,6 +81,7 @@ final class SurveyedPartition {
     }
 
     private static @Nullable ListOutcome namesIfAgreed(List<KeyPage> pages, ListCommand.Keys command) {
+        // A key is certain if all pages agree that it has a value. Any other needs a get, which a survey doesn't do.
         KeyPage merged = KeyPageMerge.merge(pages, command.range().order(), Integer.MAX_VALUE);
         if (!merged.keys().stream().allMatch(KeyPage.ListedKey::certain)
                 || !command.memory().take(merged.nameBytes())) {

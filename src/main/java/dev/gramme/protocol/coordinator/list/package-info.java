@@ -6,6 +6,9 @@
  *
  * <p>For example, n4 asks the owners n1 and n2 for a page of names. n1 lists a, b and c, and n2 only a and c. Either n2
  * has missed the write of b, or n1 has missed its delete. So n4 gets b, and leaves it out if it has no value.
+ *
+ * <p>The essay of {@link dev.gramme.protocol.coordinator} has the rules and terms that all requests share. In short, a
+ * <em>suspect</em> has missed a ping but is not down yet, and a <em>site</em> is a data centre.
  */
 @NullMarked
 package dev.gramme.protocol.coordinator.list;

@@ -47,6 +47,7 @@ final class ForwardAttempt {
     /** Makes this attempt an offer, and returns the time of day at which that ends. */
     long offer(EventContext event) {
         long hedgeDelayNanos = context.hedging().hedgeDelayNanos(kind, timeoutMillis(event));
+        // At least 1, because 0 means no offer.
         offerMillis = Math.max(1, hedgeDelayNanos / EventContext.NANOS_PER_MILLI) + crossSiteMillis;
         return event.now().wallMillis() + offerMillis;
     }
@@ -61,7 +62,10 @@ final class ForwardAttempt {
         return sentNanos + millis * EventContext.NANOS_PER_MILLI;
     }
 
-    /** Whether an offer that has ended points to a sick candidate, rather than to a busy key. */
+    /**
+     * Whether an offer that has ended points to a sick candidate. One that reports progress is only waiting for a busy
+     * key, where a second coordinator would not be faster.
+     */
     boolean isNeglected(EventContext event) {
         return context.hedging().isSlow(node, event.nanos()) || !hasProgressed;
     }
@@ -82,7 +86,10 @@ final class ForwardAttempt {
                 Math.max(rules.idleTimeoutMillis(), context.limits().replicaTimeoutMillis()) + crossSiteMillis);
     }
 
-    /** Records how long the candidate has taken to decide the put. */
+    /**
+     * Records how long the candidate has taken to decide the put, without the round trips between sites, which each
+     * timeout adds for its own candidate.
+     */
     void measure(EventContext event) {
         long nearNanos = event.nanos() - sentNanos - crossSiteMillis * EventContext.NANOS_PER_MILLI;
         context.hedging().usual(kind).measured(nearNanos, event.nanos());

@@ -26,6 +26,7 @@ final class ForwardCandidates {
     private final CommandRequest request;
     private final ForwardRules rules;
     private final CoordinatorContext context;
+    /** Decided once, when the put begins: only then does it show whether it is part of a batch. */
     private final boolean isHedgeable;
 
     private final List<ForwardAttempt> silent = new ArrayList<>(2);
@@ -36,6 +37,7 @@ final class ForwardCandidates {
     /** Candidates that have handed the put back. Only these may be tried a second time. */
     private final List<NodeId> declined = new ArrayList<>(0);
 
+    /** When the command began at this node, from which its age counts for {@link #freshUntilNanos}. */
     private final long beganNanos;
 
     private boolean hasSent;
@@ -100,7 +102,7 @@ final class ForwardCandidates {
         declined.add(node);
     }
 
-    /** The silent candidates are still waited for. */
+    /** A candidate has given a refusal that no other may work around. The silent ones are still waited for. */
     void tryNoMore() {
         triesNoMore = true;
     }
@@ -126,6 +128,10 @@ final class ForwardCandidates {
         return nodes;
     }
 
+    /**
+     * Whether the node is fit for a hedge: an owner that holds the key, is up, can take an offer, and has shown no sign
+     * of a slow disk.
+     */
     boolean isHealthyOwner(NodeId node, EventContext event) {
         ClusterView view = event.cluster().view();
         return view.topology().settled().owns(node, put.partition)
@@ -158,6 +164,7 @@ final class ForwardCandidates {
         }
     }
 
+    /** Whether the key can be told to remember this write. A strong key remembers its recent writes anyway. */
     private boolean isRemembered(EventContext event) {
         return !request.isStrong() && event.cluster().remembersResentWrites(request.key());
     }

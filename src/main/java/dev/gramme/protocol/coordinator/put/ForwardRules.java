@@ -13,10 +13,11 @@ import dev.gramme.protocol.core.hedge.RetryTimeout;
  * The differences between forwarding a plain write, a proposal and a strong read.
  *
  * @param kind under which the usual latency is tracked
- * @param roundTrips between sites, which the candidate needs
+ * @param roundTrips how many round trips between sites the candidate needs to carry the command out
  * @param idleTimeoutMillis the wait for a candidate in the same site, without load
- * @param proposedBytes what the command adds to a burst at its proposer
- * @param mustBeFresh whether the limit of {@link OlderProposers} applies
+ * @param proposedBytes the size of a strong write, else 0. While many such bytes are in flight to one proposer, its
+ *     writes are not hedged
+ * @param mustBeFresh whether a late duplicate could be applied twice, so that {@link OlderProposers} must not get one
  */
 record ForwardRules(RequestKind kind, int roundTrips, long idleTimeoutMillis, int proposedBytes, boolean mustBeFresh) {
     /** One to end the round in progress, and two for the next. */
@@ -32,7 +33,11 @@ record ForwardRules(RequestKind kind, int roundTrips, long idleTimeoutMillis, in
     /** A read waits least, because any owner can answer it. */
     private static ForwardRules ofRead(CoordinatorLimits limits) {
         return new ForwardRules(
-                RequestKind.FORWARDED_READ, PROPOSER_ROUND_TRIPS, 3L * limits.hedgeCapMillis(), 0, false);
+                RequestKind.FORWARDED_READ,
+                PROPOSER_ROUND_TRIPS,
+                3L * limits.hedgeCapMillis(),
+                /* proposedBytes= */ 0,
+                /* mustBeFresh= */ false);
     }
 
     private static ForwardRules ofProposal(CommandRequest request, CoordinatorLimits limits) {
@@ -51,10 +56,17 @@ record ForwardRules(RequestKind kind, int roundTrips, long idleTimeoutMillis, in
         // The records of a batch must turn to the next coordinator together, whatever their sizes.
         long timeoutMillis = request.key().isRecord() ? millis : RetryTimeout.millis(millis, request.valueBytes());
         return new ForwardRules(
-                RequestKind.FORWARDED_PUT, request.quorum() == Quorum.LOCAL ? 0 : 1, timeoutMillis, 0, false);
+                RequestKind.FORWARDED_PUT,
+                request.quorum() == Quorum.LOCAL ? 0 : 1,
+                timeoutMillis,
+                /* proposedBytes= */ 0,
+                /* mustBeFresh= */ false);
     }
 
-    /** Returns how long the present load lets a healthy candidate take. */
+    /**
+     * Returns how long the present load lets a healthy candidate take. It has to wait for its replicas, so their
+     * latency counts too, as far as this node has measured it for its own requests.
+     */
     long underLoadMillis(Hedging hedging, long nowNanos) {
         long millis = Math.max(
                 hedging.usual(kind).underLoadMillis(nowNanos),

@@ -113,6 +113,7 @@ public final class ForwardedCommand extends Operation {
             CommandRequest request, long beganNanos, EventContext event, CoordinatorContext context) {
         ForwardedCommand put = new ForwardedCommand(request, UNREACHABLE, beganNanos, event, context);
         put.mayHaveActed(context.self() + " has a slow disk");
+        // This node no longer counts as a healthy owner, so the others go first. It remains the last resort.
         put.candidates.declined(context.self());
         put.begin(
                 put.candidates.healthyOwnersFirst(ReplicaSelector.coordinators(request, event, context), event), event);
@@ -203,6 +204,7 @@ public final class ForwardedCommand extends Operation {
                 .filter(node -> candidates.mayTry(node, event) && candidates.isHealthyOwner(node, event))
                 .findFirst()
                 .orElse(null);
+        // If there is no hedge now, look again soon: an owner or the budget may have become available.
         hedgeNanos = event.nanos() + Hedging.MIN_HEDGE_DELAY_NANOS;
         if (second != null
                 && first.isNeglected(event)
@@ -232,6 +234,7 @@ public final class ForwardedCommand extends Operation {
             return;
         }
         if (phase == Phase.DECIDED) {
+            // The loser of a hedge has answered, so it can't act later, and the outcome need not wait for it.
             stopWaitingFor(attempt);
             wake(event);
         } else if (reply instanceof Message.Outdated) {
@@ -284,9 +287,11 @@ public final class ForwardedCommand extends Operation {
     }
 
     private void decide(PutOutcome outcome, ForwardAttempt winner, EventContext event) {
+        // The samples set the hedge delay, which large puts, that are never hedged, would stretch.
         if (candidates.isHedgeable()) {
             winner.measure(event);
         }
+        // A candidate that was asked earlier is still silent, so it may be sick.
         if (!candidates.silent().getFirst().equals(winner)) {
             context.hedging().overtaken(candidates.silent().getFirst().node, event.nanos());
         }
@@ -315,6 +320,7 @@ public final class ForwardedCommand extends Operation {
         if (phase == Phase.OFFERED && event.nanos() >= hedgeNanos) {
             hedge(event);
         }
+        // A later candidate has the put, and its timer will lead on. Trying the next now would add a coordinator.
         boolean isHedgeInFlight = !candidates.silent().getLast().equals(attempt) && phase != Phase.NO_CANDIDATE_LEFT;
         if (reply.isSlow()) {
             context.hedging().overtaken(attempt.node, event.nanos());
@@ -443,6 +449,7 @@ public final class ForwardedCommand extends Operation {
     @Override
     public void describeWait(Wait.Observer observer) {
         KeyLock lock = request.isStrong() ? observer.knownLock(request.key()) : null;
+        // A transaction does not wait for a lock that its own attempt holds.
         boolean isLockedOut = lock != null
                 && !(request.action() instanceof Action.Lock own
                         && own.attempt().equals(lock.attempt()));

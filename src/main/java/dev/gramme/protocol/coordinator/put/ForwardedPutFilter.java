@@ -60,8 +60,8 @@ public final class ForwardedPutFilter {
     }
 
     /**
-     * The boot id 0 means that the sender names none. The earlier boot may
-     * have written the put or refused it. This boot can't know, so it answers that the outcome is indeterminate.
+     * The earlier boot may have written the put or refused it. This boot can't know, so it answers that the outcome is
+     * indeterminate. The boot id 0 means that the sender names none.
      */
     private boolean refusesPreviousBoot(NodeId from, Message.CoordinatePut message, EventContext event) {
         if (message.bootId() == 0 || message.bootId() == event.cluster().view().bootId(self)) {
@@ -86,6 +86,7 @@ public final class ForwardedPutFilter {
         int partition = event.cluster().partitionOf(message.key());
         PurgeFences fences = event.cluster().purgeFences();
         fences.observe(partition, message.fence(), /* purgedFence= */ PurgeFence.NONE);
+        // An owner merges the version into its replica, and any other node keeps it as a hint.
         PurgeFence minimum = event.cluster().owns(self, partition)
                 ? fences.minimumMergeFence(partition)
                 : fences.minimumHintFence(partition);

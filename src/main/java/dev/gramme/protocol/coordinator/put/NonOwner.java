@@ -35,7 +35,8 @@ final class NonOwner {
                 && !quorums.getLast().contains(node);
         if (isOnlyOldOwner) {
             // Until this node reads from the new owners, the change can still be withdrawn, so the other node can't
-            // have completed it. It has merely lost its disk.
+            // have completed it. It has merely lost its disk. A refused hint was for another owner, whose place it
+            // can't fill.
             boolean hasEnded = topology.readRing().owners(partition).equals(quorums.getLast());
             return hasEnded && !attempt.isHint ? State.FORMER_OWNER : State.REFUSED;
         }

@@ -31,10 +31,12 @@ public final class Offers {
 
     /** Whether the sender may hedge this put, which must have just begun. */
     static boolean suit(CommandRequest request, ClusterState cluster, CoordinatorContext context) {
+        // A read changes nothing, however late it comes.
         if (!(request.command() instanceof PutCommand put)) {
             return true;
         }
         Action action = put.action();
+        // A restore carries a whole state of any size, which valueBytes does not count.
         if (action instanceof Action.Restore || request.valueBytes() > MAX_HEDGED_BYTES) {
             return false;
         }
@@ -51,6 +53,7 @@ public final class Offers {
         if (context.operations().isTogether() && !request.isStrong()) {
             return false;
         }
+        // Both attempts may be taken. They must be harmless to repeat, or be recognised as one write.
         return action instanceof Action.Repeatable || !action.idempotencyKey().isEmpty();
     }
 
@@ -61,6 +64,7 @@ public final class Offers {
         }
         boolean isSlow = context.ownDisk().isBypassed(request.key(), event.cluster())
                 || (request.isStrong() && context.hedging().isSlow(context.self(), event.nanos()));
+        // A late read does no harm, and may still be the first to answer.
         if (isSlow || (!request.isRead() && sender.hasOfferEnded(latestMillis(request, event, context)))) {
             sender.decline(isSlow, /* mayHaveActed= */ false, event);
             return true;

@@ -40,6 +40,7 @@ final class Places {
     /** Recomputes which attempt holds which place. In a strict quorum no hint holds one. */
     void assign(List<WriteAttempt> attempts, boolean isStrict) {
         Arrays.fill(holders, null);
+        // The owners go first, so that a hint takes only a place that is left. An owner of the other set has none here.
         for (WriteAttempt attempt : attempts) {
             int place = attempt.isHint || !attempt.isReliedOn() ? -1 : owners.indexOf(attempt.owner);
             if (place >= 0) {

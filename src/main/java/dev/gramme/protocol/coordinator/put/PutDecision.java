@@ -81,7 +81,7 @@ final class PutDecision {
                 version.expiresMillis());
     }
 
-    /** The outcome of a put that waits no longer, although too few places are filled. */
+    /** The outcome of a put that waits no longer, although it lacks filled places or its second replica. */
     PutOutcome indeterminate() {
         List<NodeId> silent = plan.attempts().stream()
                 .filter(attempt -> attempt.isInFlight() && !attempt.node.equals(self))

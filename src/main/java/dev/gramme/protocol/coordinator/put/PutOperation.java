@@ -198,6 +198,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
     @Override
     public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
         if (writeId.equals(version.writeId())) {
+            // A hint may wait for the same write, which is then reported twice. It leaves the backlog once.
             if (ownStatus == null) {
                 context.ownWrites().ended();
             }
@@ -290,6 +291,8 @@ public final class PutOperation extends Operation implements WriteWaiter {
             if (attempt.isOver() || attempt.node.equals(self)) {
                 continue;
             }
+            // A ring change has ended or was withdrawn, and the node owns the key no more. It may have left and never
+            // answer, so act as if it had said so itself.
             if (!attempt.isHint && !topology.owns(attempt.node, partition)) {
                 sender.settle(attempt, NonOwner.resultOf(attempt, plan.quorums(), topology, partition), event);
             } else if (attempt.state == State.WAITING && !plan.isWorthWaitingFor(attempt.node, view)) {

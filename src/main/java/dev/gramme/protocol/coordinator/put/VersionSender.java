@@ -151,7 +151,8 @@ final class VersionSender {
                 || (message.delta() != null) != attempt.isDelta
                 || !Objects.equals(message.hintFor(), hintFor)) {
             message = attempt.isDelta
-                    ? new Message.ReplicaPut(attempt.id, key, VersionSet.EMPTY, null, put.fence, ring, delta)
+                    ? new Message.ReplicaPut(
+                            attempt.id, key, VersionSet.EMPTY, /* hintFor= */ null, put.fence, ring, delta)
                     : new Message.ReplicaPut(attempt.id, key, state, hintFor, put.fence, ring);
             lastMessage = message;
         }
@@ -161,6 +162,9 @@ final class VersionSender {
         event.out().send(attempt.node, message, put.deadlineNanos());
     }
 
+    /**
+     * Only the first request is a delta, and not to a node that lacked the base of the last: see {@code MissedBases}.
+     */
     private boolean takesDelta(WriteAttempt attempt, ClusterView view) {
         return attempt.state == State.PLANNED
                 && view.announces(attempt.node, Formats.DOCUMENT_DELTAS)
@@ -194,6 +198,7 @@ final class VersionSender {
         long farNanos = event.cluster().sites().extraMillis(attempt.node) * EventContext.NANOS_PER_MILLI;
         long waitedNanos = event.nanos() - attempt.sentNanos - farNanos;
         context.latency().writesOf(attempt.node).measured(waitedNanos, event.nanos());
+        // Only the fastest replica counts as usual, or one sick node would stretch the timeouts for all.
         if (!isMeasured) {
             isMeasured = true;
             context.hedging().usual(RequestKind.STORE).measured(waitedNanos, event.nanos());

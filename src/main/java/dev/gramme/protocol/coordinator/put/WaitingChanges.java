@@ -34,7 +34,8 @@ public final class WaitingChanges implements SharedVersions {
     @Override
     public boolean enqueue(PutRequest request, EventContext event, CoordinatorContext context) {
         List<WaitingChange> others = request.isShareable() ? waiting.get(request.key()) : null;
-        // The puts of a client's batch (isTogether) must stay in step with each other, so none of them waits.
+        // The puts of a client's batch (isTogether) must stay in step with each other, so none of them waits. Nor does
+        // a change for which the table has no room: its own put then refuses it as overloaded.
         if (others == null
                 || context.operations().isTogether()
                 || context.operations().isFull()) {

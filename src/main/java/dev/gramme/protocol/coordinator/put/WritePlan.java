@@ -181,11 +181,12 @@ public final class WritePlan {
 
     /**
      * Whether a node that is not just as slow can stand in for one that has timed out. If no other node is left to ask,
-     * that is the coordinator, which would keep a hint.
+     * that is the coordinator, which would keep a hint. Notes the {@link #slowNodes} for the next {@link #update}.
      */
     boolean findsFallback(ClusterView view, Predicate<NodeId> isJustAsSlow) {
         List<NodeId> left = new ArrayList<>(quorum.isStrict() ? List.of() : view.walk(partition));
         left.removeIf(node -> node.equals(self) || firstAt(node) != null || !isUsable(node, view::mayStore));
+        // A coordinator that holds no place yet is the first choice as a fallback, so it counts too.
         if (left.isEmpty() || !holdsAnyPlace(self)) {
             left.add(self);
         }
@@ -201,6 +202,7 @@ public final class WritePlan {
                 return;
             }
             if (!node.equals(self) && firstAt(node) == null && isUsable(node, mayBeAsked)) {
+                // A hint must name an owner. One that would otherwise miss the version gains most from it.
                 List<NodeId> others =
                         owners.stream().filter(owner -> !owner.equals(self)).toList();
                 add(

@@ -29,6 +29,7 @@ record WriteQuorums(int partition, Ring before, Ring after) {
     /** Whether the transition was completed or abandoned, so that no node reads by the other ring any more. */
     boolean hasEndedIn(Topology now) {
         boolean isCompleted = now.settled().hash() == after.hash();
+        // The old ring is still the settled one, but the proposal is gone, or another has replaced it.
         boolean isAbandoned =
                 now.settled().hash() == before.hash() && now.latest().hash() != after.hash();
         return isInTransition() && (isCompleted || isAbandoned);

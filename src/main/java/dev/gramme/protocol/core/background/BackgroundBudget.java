@@ -39,7 +39,10 @@ public interface BackgroundBudget {
      */
     void used(long bytes, long nowNanos);
 
-    /** As {@link #used(long, long)}. The minimum rate {@linkplain #forRecovery of a recovery} counts only payload. */
+    /**
+     * As {@link #used(long, long)}, with the data itself apart from the surcharge for keys and fsyncs. The minimum rate
+     * {@linkplain #forRecovery of a recovery} counts only the data, because it is meant to copy a node in a given time.
+     */
     default void used(long payloadBytes, long surchargeBytes, long nowNanos) {
         used(payloadBytes + surchargeBytes, nowNanos);
     }

@@ -52,7 +52,7 @@ public final class ReclaimPace {
         lastProgressNanos = nowNanos;
     }
 
-    /** Ends a pass, and returns the pause before the next one in milliseconds. */
+    /** Ends a pass, and returns the pause before the next one in milliseconds. Its work counts towards the interval. */
     public int endPass() {
         earlierWorkNanos = previousWorkNanos;
         previousWorkNanos = workNanos;
@@ -61,7 +61,10 @@ public final class ReclaimPace {
         return (int) Math.max(0, intervalMillis - millis(previousWorkNanos));
     }
 
-    /** Whether the pass no longer yields to clients. */
+    /**
+     * Whether the pass no longer yields to clients, because it has taken half of the interval, or the last one more
+     * than all of it. A pass that has reclaimed nothing is only searching, which is never urgent.
+     */
     public boolean isHurried(long nowNanos) {
         return hasProgress
                 && (millis(nowNanos - firstProgressNanos) > intervalMillis / 2

@@ -33,8 +33,8 @@ public final class FanOut {
     /**
      * Runs numbered reads of unknown size, until their answers have {@code maxBytes} in total.
      *
-     * @param likelyBytes the size of an earlier answer. With 0, a few requests go first, which takes a round trip.
-     *     No read begins if those in flight are likely to reach {@code maxBytes}
+     * @param likelyBytes the size of an earlier answer, by which no read begins if those in flight are likely to reach
+     *     {@code maxBytes}. 0 if it is unknown: a few reads then go first to find out, which takes a round trip
      * @param request is given its number, and reports the size of its answer
      * @param then receives how many were begun, once all of these have ended
      */

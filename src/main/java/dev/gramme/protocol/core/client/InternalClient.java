@@ -121,6 +121,7 @@ public final class InternalClient {
                 return;
             }
             retries++;
+            // The timer may fire late, and leave no time for the retry after all.
             client.after((int) pauseMillis, later -> (leftMillis(later) > 0 ? retry : answer).accept(later));
         }
 

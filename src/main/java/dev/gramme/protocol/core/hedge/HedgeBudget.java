@@ -13,7 +13,10 @@ final class HedgeBudget {
         left = Math.min(MOST_KEPT, left + SHARE);
     }
 
-    /** @param isEarly whether the request is only slightly late. Such hedges leave half of the bucket to the others */
+    /**
+     * @param isEarly whether the request is only slightly late. Such hedges leave half of the bucket untouched, so that
+     *     ordinary jitter can't use up what the requests to a dead node need
+     */
     boolean take(boolean isEarly) {
         if (left - 1 < (isEarly ? MOST_KEPT / 2 : 0)) {
             return false;

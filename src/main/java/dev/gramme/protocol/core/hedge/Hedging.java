@@ -44,7 +44,10 @@ public final class Hedging {
         return nanos == 0 ? maxNanos : Math.min(maxNanos, Math.max(minNanos, nanos));
     }
 
-    /** Whether an overdue request may also go to another owner. That is free if it waits for a known slow node. */
+    /**
+     * Whether an overdue request may also go to another owner. That takes nothing from the budget if it waits for a
+     * known slow node: the others have overtaken that one, so the cause is no general overload.
+     */
     public boolean mayHedge(NodeId silent, long sentNanos, long nowNanos) {
         return isSlow(silent, nowNanos) || budget.take(nowNanos - sentNanos < MIN_HEDGE_DELAY_NANOS);
     }

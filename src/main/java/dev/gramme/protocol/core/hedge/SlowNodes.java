@@ -23,6 +23,7 @@ final class SlowNodes {
     private final Map<NodeId, Penalty> penalties = new HashMap<>();
 
     void overtaken(NodeId node, long nowNanos) {
+        // One stall overtakes many requests. They are no relapses, and must not each double the penalty.
         if (contains(node, nowNanos)) {
             return;
         }

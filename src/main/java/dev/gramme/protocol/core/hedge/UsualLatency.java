@@ -10,11 +10,15 @@ public final class UsualLatency {
     /** A healthy node seldom takes longer than this multiple of the mean. */
     public static final int HEDGE_DELAY_FACTOR = 6;
 
-    /** The mean covers about this time, within the two limits on the weight of a sample. */
+    /**
+     * A sample is weighted by the time since the last, so that the mean covers about this time at any rate of requests,
+     * within the two limits below.
+     */
     private static final double WINDOW_NANOS = 500e6;
 
     private static final double MIN_WEIGHT = 1.0 / 64;
     private static final double MAX_WEIGHT = 1.0 / 4;
+    /** A sample may be 0, or negative after the round trip to another site is deducted, and has no logarithm then. */
     private static final long MIN_SAMPLE_NANOS = 50_000;
 
     /** Without a sample for this long, the queues have drained. */

@@ -178,10 +178,14 @@ public final class UnsentChanges {
      * @param current the key's present version
      */
     public boolean isCrowded(Version current, long wallMillis) {
+        // The change may be dated by another node's clock. One far in the future must not hold writes up either.
         return (changes.size() >= CROWDED_BYTES || isFull(current))
                 && Math.abs(wallMillis - ValueChange.readWallMillis(reader())) < STALLED_MILLIS;
     }
 
+    /**
+     * Whether the key takes no writes until a trim. Without unsent changes it always does, since no trim would come.
+     */
     public boolean isFull(Version current) {
         return changes.size() > 0 && changes.size() + current.content().value().size() >= MAX_BYTES;
     }
@@ -194,7 +198,10 @@ public final class UnsentChanges {
     }
 
     public void add(ValueChange change) {
-        ValueChange added = hasEnded ? new ValueChange(AFTER_END, 0, false, change.before(), change.after()) : change;
+        ValueChange added = hasEnded
+                ? new ValueChange(
+                        AFTER_END, /* wallMillis= */ 0, /* isExpiry= */ false, change.before(), change.after())
+                : change;
         added.writeWithoutAfter(changes);
     }
 

@@ -58,7 +58,10 @@ public final class DeferredRequests<R extends Message.PartitionRequest> {
         return held.sequencedValues().removeFirst();
     }
 
-    /** Removes the first request whose budget is open; null if there is none. Each budget is asked once at most. */
+    /**
+     * Removes the first request whose budget is open; null if there is none. A recovery has its own budget, and must
+     * not queue behind other requests. Each budget is asked once at most, because it counts each refusal.
+     */
     public @Nullable Deferred<R> removeAdmitted(Function<Deferred<R>, BackgroundBudget> budgetOf, long nowNanos) {
         List<BackgroundBudget> closed = new ArrayList<>();
         for (Deferred<R> each : held.values()) {

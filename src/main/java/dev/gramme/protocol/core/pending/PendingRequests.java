@@ -80,6 +80,7 @@ public final class PendingRequests {
                     RetryTimeout.millis(baseMillis + event.cluster().sites().extraMillis(node), group.bytesInFlight);
             timeoutNanos = event.nanosIn(waitMillis);
             sendByNanos = timeoutNanos;
+            // With no other request in flight, nextTimeoutNanos is left over from earlier ones.
             if (inFlight++ == 0 || timeoutNanos - nextTimeoutNanos < 0) {
                 nextTimeoutNanos = timeoutNanos;
             }
@@ -100,6 +101,7 @@ public final class PendingRequests {
         }
 
         void fail(Requester.NoReply why, EventContext event) {
+            // The request has timed out before and is only kept for a late reply, or has just been cancelled.
             if (!isInFlight) {
                 return;
             }
@@ -142,6 +144,7 @@ public final class PendingRequests {
          */
         public void send(
                 NodeId to, long id, Message message, long timeoutMillis, Requester requester, EventContext event) {
+            // At least one byte, because isIdle goes by the bytes in flight.
             Request request = new Request(id, to, this, requester, Math.max(1, MessageCodec.sizeHint(message)));
             request.start(timeoutMillis, event);
             event.out().send(to, message, request.sendByNanos);

@@ -16,11 +16,13 @@ import java.util.function.Supplier;
  * Lets a data loop read this node's own replicas of keys without blocking: other threads wait for the disk while the
  * loop handles other events. A callback runs on the loop: at once if nothing has to be waited for, and otherwise in an
  * event of its own.
+ *
+ * <p>The default methods are for tests, and neither charge nor skip a read. {@code PlaneReads} overrides them all.
  */
 public interface DiskReads {
     /**
-     * The most pages that one kind of background work reads at a time in a loop. Its throttle counts a page only after
-     * it has been read, and so would not limit this.
+     * The most pages that one background task reads at a time in a loop. Its budget is charged for a page only after
+     * the read, so without this limit it could begin any number at once.
      */
     int MAX_PAGES_OF_TASK = 4;
 
@@ -49,7 +51,7 @@ public interface DiskReads {
      * @param read runs on another thread, so it may use only immutable values and the thread-safe methods of a store
      * @param then gets a supplier that returns the page, or throws the {@link UnreadableException} of {@code read}
      * @param startOver runs instead if the ring has changed in the meantime, or if the partition was dropped, has lost
-     *     data or was rebuilt after a loss
+     *     data or was rebuilt after a loss. The page could then lack keys, and yet pass for an intact owner's
      */
     <T> void readPage(
             int partition,
@@ -73,8 +75,8 @@ public interface DiskReads {
     /**
      * Runs a step in copying a whole partition from or to another node, on another thread.
      *
-     * @param then runs in an event of its own, whatever has happened meanwhile. It gets nothing if the step has thrown
-     *     an {@link UnreadableException}
+     * @param then runs in an event of its own, whatever has happened meanwhile. Its result is empty if the step has
+     *     thrown an {@link UnreadableException}
      */
     <T> void runBulk(BackgroundWork work, Supplier<T> step, BiConsumer<Optional<T>, EventContext> then);
 }

@@ -28,6 +28,7 @@ public final class PolledLoad {
             hasEnded = false;
             event.out().reads().load(work, keys, event, at -> hasEnded = true);
         }
+        // The end is reported now, so the next poll begins a new load. Keys that are in memory end it at once.
         isBegun = !hasEnded;
         return hasEnded;
     }

@@ -28,6 +28,7 @@ public final class PolledPage<T> {
      * @throws UnreadableException if it has failed
      */
     public @Nullable T poll(int partition, Supplier<T> read, EventContext event) {
+        // A page of another partition is left from before the task moved on, and is discarded.
         if (!isWaiting && (page == null || partitionOfPage != partition)) {
             isWaiting = true;
             page = null;
@@ -39,6 +40,7 @@ public final class PolledPage<T> {
         return taken == null ? null : taken.get();
     }
 
+    /** @param found null if the read must begin again */
     private void ended(@Nullable Supplier<T> found) {
         isWaiting = false;
         page = found;

@@ -56,6 +56,7 @@ public interface IncompletePartitions {
     /**
      * Whether this directory has ever held data when {@link #markAllIncomplete} was called, as after the node had
      * founded a ring of its own or been removed. It may have accepted writes alone until then, in any partition.
+     * So the node hands such a partition to its owners before it drops it.
      */
     default boolean hasRejoined() {
         return false;
@@ -74,7 +75,8 @@ public interface IncompletePartitions {
 
     /**
      * Whether the partition is incomplete for no other reason than that the data directory was copied, as when a node
-     * moves to another machine. It was intact then, and no rollback has been found since.
+     * moves to another machine. It was intact then, and no rollback has been found since. Two such replicas together
+     * count as intact, because each would have noticed if the other's directory were older.
      */
     default boolean isOnlyCopied(int partition) {
         return false;
@@ -102,6 +104,6 @@ public interface IncompletePartitions {
 
     /** Lets what is left of a lost partition count as intact, on an operator's word. Affects no other partition. */
     default void acceptLoss(int partition) {
-        setDamaged(partition, NONE, false);
+        setDamaged(partition, /* loss= */ NONE, /* isDamaged= */ false);
     }
 }

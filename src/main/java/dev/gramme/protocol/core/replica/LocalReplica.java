@@ -32,7 +32,10 @@ public interface LocalReplica {
     /** Whether the disk takes writes that free space, as a full one usually does. */
     boolean takesDeletes();
 
-    /** Whether new versions get an actor that this node will give up as soon as it can. */
+    /**
+     * Whether this node has restarted and not settled on an actor yet. The one that it uses meanwhile would stay in the
+     * context of each key that it writes, so other owners are preferred as coordinators.
+     */
     boolean isActorProvisional();
 
     /** Null if the partition's store can't be read. */

@@ -46,7 +46,7 @@ public interface OwnedStates {
     @Nullable
     VersionSet ownState(int partition, Key key);
 
-    /** Like {@link #ownState}, on any thread. */
+    /** Like {@link #ownState}, but for any thread, because it bypasses the loop's cache. */
     default @Nullable VersionSet uncachedState(int partition, Key key) {
         return ownState(partition, key);
     }

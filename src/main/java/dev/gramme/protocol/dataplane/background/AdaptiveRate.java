@@ -45,6 +45,7 @@ final class AdaptiveRate {
 
     /** @param isLatencyUsual whether latency is about the same as without background work */
     void raise(boolean isLatencyUsual) {
+        // Unusual latency shows that the limit is near, so approach it in smaller steps.
         raise = isLatencyUsual ? Math.min(MAX_RAISE, raise * RAISE_GROWTH) : Math.max(FIRST_RAISE, raise / 4);
         bytesPerSecond = Math.min(MAX_BYTES_PER_SECOND, bytesPerSecond * (1 + raise));
     }

@@ -133,6 +133,8 @@ public final class BackgroundController implements BackgroundAdmission {
         start(nowNanos);
         SlowSamples signal = signal(what);
         boolean isQuiet = quietWindows == QUIET_WINDOWS && windowBytes < QUIET_BYTES;
+        // See "Baseline" above. In the last case the work may have slowed the sample, so it can only lower the
+        // estimate.
         if (isQuiet || (!signal.isKnown() && rate.bytesPerSecond() == AdaptiveRate.MIN_BYTES_PER_SECOND)) {
             signal.learn(value);
         } else if (windowNanos - nearFloorNanos >= RELEARN_NANOS) {
@@ -170,11 +172,17 @@ public final class BackgroundController implements BackgroundAdmission {
         if (isUnused) {
             rate.startAgain();
         }
+        // The ten seconds until the baseline is learned again count only while work is held near the lowest rate.
         if (isUnused || rate.bytesPerSecond() >= 2 * AdaptiveRate.MIN_BYTES_PER_SECOND) {
             nearFloorNanos = windowNanos;
         }
     }
 
+    /**
+     * Halves the rate if clients are slow, eases it if more than one answer in a hundred is nearly slow, and else
+     * raises it. The last two need work that was held back: otherwise the rate was not in use, and the answers say
+     * nothing about it.
+     */
     private void adjustRate(boolean isSlow) {
         if (isSlow) {
             lowered++;
@@ -218,6 +226,7 @@ public final class BackgroundController implements BackgroundAdmission {
     public void chargeRead(BackgroundWork work, long bytes, long nowNanos) {
         start(nowNanos);
         windowBytes += bytes;
+        // A recovery has its own allowance, so its reads must not delay the other work.
         if (!recovery.mayBeReading(work, nowNanos)) {
             prepaidBytes[work.ordinal()] = Math.min(MAX_PREPAID_BYTES, prepaidBytes[work.ordinal()] + bytes);
             nextSliceNanos = delayed(nextSliceNanos, nanosFor(bytes, nowNanos), nowNanos);
@@ -233,7 +242,10 @@ public final class BackgroundController implements BackgroundAdmission {
         return (long) (bytes * (double) SECOND_NANOS / bytesPerSecond(nowNanos));
     }
 
-    /** Returns when the next slice may begin, after one that was due at {@code dueNanos}. */
+    /**
+     * Returns when the next slice may begin, after one that was due at {@code dueNanos}. Both bounds are needed: a long
+     * idle time must not allow a burst, nor one huge step stop all work for long.
+     */
     static long delayed(long dueNanos, long costNanos, long nowNanos) {
         return Math.min(nowNanos + MAX_DEFICIT_NANOS, Math.max(dueNanos, nowNanos - MAX_CREDIT_NANOS) + costNanos);
     }

@@ -73,6 +73,7 @@ public final class ForegroundLatency {
         } else if (event instanceof DataEvent.Received(NodeId from, VoteRequest vote)
                 && !(vote instanceof VoteRequest.Look)
                 && BackupContents.isOfClient(vote.key())) {
+            // A look is left out because it writes nothing. Its quick answers would hide slow writes.
             writes.put(new FromPeer(from, vote.id()), nowNanos);
         } else if (event instanceof DataEvent.Tick(int queued)) {
             control.observe(LatencySignal.LATE_TICKS, Math.max(0, nowNanos - tickDueNanos), nowNanos);

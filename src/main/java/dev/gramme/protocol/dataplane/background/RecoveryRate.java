@@ -35,6 +35,7 @@ final class RecoveryRate {
         minBytesPerSecond = Math.max(LEAST_BYTES_PER_SECOND, storedBytes / MAX_RECOVERY_SECONDS);
     }
 
+    /** A slice may begin if the minimum or the adaptive rate allows it, so the higher of the two applies. */
     boolean isOpen(BackgroundWork work, long nowNanos) {
         return nowNanos - nextByMinimumNanos.getOrDefault(work, nowNanos) >= 0 || nowNanos - nextByRateNanos >= 0;
     }

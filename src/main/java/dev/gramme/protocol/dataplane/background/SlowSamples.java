@@ -33,7 +33,9 @@ final class SlowSamples {
 
     private int learnt;
     private boolean isFirstSeries = true;
+    /** A <i>series</i> is a fixed number of consecutive samples. Its maximum is an upper bound for the percentile. */
     private int seriesSamples;
+
     private long seriesMax;
     private int samples;
     private int slow;
@@ -61,7 +63,11 @@ final class SlowSamples {
         learn(sample);
     }
 
-    /** Adds a sample that background work may have slowed down, and that is thus only an upper bound. */
+    /**
+     * Adds a sample that background work may have slowed down. It is only an upper bound, so it can lower the estimate
+     * but not raise it. That is needed while the estimate may be far too high: at first, and after a spike was
+     * {@linkplain #relearn learned}.
+     */
     void learnBound(long sample) {
         if (isFirstSeries || p99 > earlierP99) {
             addToSeries(sample);

@@ -43,7 +43,11 @@ final class EventKeys {
         return message instanceof Message.KeyRequest request ? List.of(request.key()) : List.of();
     }
 
-    /** Whether a majority of the key's other owners could serve this request without this node's replica. */
+    /**
+     * Whether a majority of the key's other owners could serve this request without this node's replica. A local quorum
+     * counts only this site's owners, of which there may be too few. A forwarded put can be handed back only if it is
+     * an offer.
+     */
     static boolean mayGoElsewhere(DataEvent event, ClusterState cluster) {
         return switch (event) {
             case DataEvent.Get get -> needsAtMostMajority(get.command(), cluster);

@@ -30,6 +30,7 @@ public final class KeyLoads implements OwnDisk {
     /** A larger state is read by the threads of {@link ReadLane#LARGE}, so that it does not delay the small reads. */
     public static final int MAX_SMALL_BYTES = 128 << 10;
 
+    /** When a read has taken this long, the loop's own reads fail instead of joining it. */
     static final int HUNG_MILLIS = 1_000;
 
     interface Listener {
@@ -65,8 +66,8 @@ public final class KeyLoads implements OwnDisk {
     }
 
     /**
-     * Decides whether the disk is stalled or hung. Reads are timed from the
-     * first call that sees them.
+     * Decides whether the disk is stalled or hung. Reads are timed from the first call that sees them. Only small ones
+     * count, because a large one takes long on a healthy disk too.
      */
     void checkForStall(long timeoutNanos, long nowNanos) {
         isStalled = false;
@@ -114,6 +115,7 @@ public final class KeyLoads implements OwnDisk {
             inFlight.put(key, load);
             out.add(new DataEffect.Read(load));
         }
+        // Requests give up on a stalled read, and would pile up here for as long as it takes.
         if (isStalled) {
             load.listeners.removeIf(Listener::hasEnded);
         }
@@ -203,6 +205,7 @@ public final class KeyLoads implements OwnDisk {
                 fetched.keep().run();
             }
             inFlight.remove(key);
+            // The disk has answered. Reads must work again for the listeners, who can't wait for the next check.
             isHung = false;
             int sizeBytes = fetched == null ? 0 : fetched.sizeBytes();
             listeners.forEach(listener -> listener.loaded(sizeBytes, event.cluster(), out));

@@ -46,6 +46,7 @@ final class KeyWait implements KeyLoads.Listener {
 
     /** Keeps this wait from ending before {@code earlier}. Must be called before {@link #proceed}. */
     void follow(KeyWait earlier) {
+        // A batch may name a key twice, and must not wait for itself.
         if (earlier.id != id && !earlier.hasEnded) {
             earlier.followers.add(this);
             predecessors++;

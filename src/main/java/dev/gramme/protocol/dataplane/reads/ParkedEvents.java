@@ -198,6 +198,7 @@ public final class ParkedEvents {
     public boolean resume(long id, EventContext context) {
         Parked parked = Objects.requireNonNull(byId.remove(id));
         messageBytes -= parked.messageBytes;
+        // The entry stays if a later request for the key has taken it over.
         parked.orderedKeys.forEach(key -> lastOfKey.remove(key, parked.wait));
         expireIfDue(parked, context);
         // If a forwarded put has waited here for a second or more, its sender may have written it through another
@@ -217,12 +218,14 @@ public final class ParkedEvents {
     }
 
     public void tick(EventContext context, PlaneEffects out) {
+        // The disk is stalled when a read takes longer than a get would wait for a peer before it hedges.
         long timeoutNanos = Math.max(
                 Hedging.MIN_HEDGE_DELAY_NANOS, hedging.hedgeDelayNanos(RequestKind.READ, KeyLoads.HUNG_MILLIS));
         long farNanos = context.cluster().sites().roundTripMillis() * EventContext.NANOS_PER_MILLI;
         loads.checkForStall(timeoutNanos + farNanos, context.nanos());
         for (Parked parked : byId.values()) {
             expireIfDue(parked, context);
+            // The event has timed out, or the other owners can serve it. Either way it need not wait for its keys.
             if (parked.event == null || bypassesDisk(parked.event, parked.firstKey, context.cluster())) {
                 parked.wait.abandon(out);
             }

@@ -62,19 +62,20 @@ public final class PlaneReads implements DiskReads {
 
     @Override
     public void load(List<Key> keys, EventContext event, Consumer<EventContext> then) {
-        load(null, keys, event, then);
+        load(/* work= */ null, keys, event, then);
     }
 
     @Override
     public void load(@Nullable BackgroundWork work, List<Key> keys, EventContext event, Consumer<EventContext> then) {
-        if (parked.admits(new DataEvent.Loaded(then, null, work), keys, event, effects.get())) {
+        if (parked.admits(new DataEvent.Loaded(then, /* get= */ null, work), keys, event, effects.get())) {
             then.accept(event);
         }
     }
 
     @Override
     public void loadFor(GetCommand get, EventContext event, Consumer<EventContext> then) {
-        if (parked.admits(new DataEvent.Loaded(then, get, null), List.of(get.key()), event, effects.get())) {
+        if (parked.admits(
+                new DataEvent.Loaded(then, get, /* work= */ null), List.of(get.key()), event, effects.get())) {
             then.accept(event);
         }
     }
@@ -87,7 +88,7 @@ public final class PlaneReads implements DiskReads {
             EventContext event,
             BiConsumer<Supplier<T>, EventContext> then,
             Consumer<EventContext> startOver) {
-        readPage(partition, lane, null, read, event, then, startOver);
+        readPage(partition, lane, /* work= */ null, read, event, then, startOver);
     }
 
     @Override
@@ -109,6 +110,7 @@ public final class PlaneReads implements DiskReads {
             EventContext event,
             BiConsumer<Supplier<T>, EventContext> then,
             Consumer<EventContext> startOver) {
+        // A partition without a file is all in memory, so its read can't block.
         if (!store.hasFile(partition) || pagesInFlight >= MAX_PAGES) {
             then.accept(attempt(read), event);
             return;

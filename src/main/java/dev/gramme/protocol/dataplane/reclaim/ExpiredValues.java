@@ -204,6 +204,7 @@ public final class ExpiredValues {
         }
 
         private void charge(ReplicaStore.Candidates found, int maxBytes, EventContext event) {
+            // A page that is not the last has reached a limit, and costs the whole slice, however little it has found.
             long bytes = found.last() != null
                     ? maxBytes
                     : found.entries().stream()
@@ -216,6 +217,7 @@ public final class ExpiredValues {
 
         private void reclaim(Found found, EventContext event) {
             found.candidates.keep().run();
+            // One owner's read deletes a strong value at all of them, so the others leave it alone.
             boolean readsStrongKeys = self.equals(event.cluster().view().firstDeletingOwner(partition));
             List<Mutation> stubs = new ArrayList<>();
             for (ReplicaStore.Entry entry : found.candidates.entries()) {
@@ -224,6 +226,8 @@ public final class ExpiredValues {
                         strong.add(entry);
                     }
                 } else if (entry.state().register() == null && !isNeededByIndex(entry, found.expiredMillis, event)) {
+                    // A state with a register was left out: it is strong, even if this node's catalogue does not say
+                    // so.
                     VersionSet state = Stub.inPlaceOfExpired(entry.state(), found.expiredMillis);
                     // The key may have been written, renewed or purged during the read, which the stub would undo. A
                     // stub keeps its state's digest, so write it only if the stored digest is still the same.

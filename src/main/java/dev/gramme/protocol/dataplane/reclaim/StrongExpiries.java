@@ -24,7 +24,7 @@ final class StrongExpiries {
 
     private int reads;
     private long bytesInFlight;
-    /** The deletes that have not been counted yet. */
+    /** The deletes that have not been counted yet: a read's callback has no event, so the next tick does that. */
     private int deleted;
     /** Whether reads have failed since the last one that succeeded. */
     private boolean isFailing;

@@ -22,7 +22,7 @@ import java.util.Queue;
  * usual and only their answers wait, so none fails or changes its order. Plain deletes are exempt. Not thread-safe.
  */
 public final class WriterDelay {
-    /** Further writes are answered at once. */
+    /** Bounds the memory of the held answers. Further writes are answered at once. */
     private static final int MAX_DELAYED = 16_384;
 
     /** A request is delayed by at most this fraction of its timeout. */
@@ -36,6 +36,7 @@ public final class WriterDelay {
     /** The expiry of tables runs outside the loops, and passes its delay with each listing. */
     private int tablesMillis;
 
+    /** When that delay ends unless a further listing renews it, so that it can't outlast a scan that has stopped. */
     private long tablesLapseNanos;
 
     /** By request, the earliest time for an answer that has not come yet. Used only for lookups. */
@@ -66,6 +67,10 @@ public final class WriterDelay {
         }
     }
 
+    /**
+     * Whether the write may add to the work of reclaiming. Gramme's own keys, the steps of transactions and streams,
+     * and deletes are exempt. So are those by which a table's items expire, which are that very work.
+     */
     private static boolean mayAddValue(PutCommand command) {
         Action action = command.action();
         return BackupContents.isOfClient(command.key())
