@@ -27,11 +27,11 @@
  * sort key) are separate operations, but a node must store them together. So they take each step in the same event, and
  * limits and timeouts must treat them all alike.
  *
- * <p>A <em>suspect</em> is a member that has missed a ping of the failure detector, but does not count as down yet. The
- * view calls it neither readable nor writable, though it {@code mayAnswer} and {@code mayStore}. A <em>site</em> is a
- * data centre, and the nodes in this node's own site are <em>near</em>. A <em>document</em> is a JSON value in a bucket
- * with the policy {@code merge}. A <em>delta</em> is the difference between its new state and an earlier one, the
- * <em>base</em>.
+ * <p>A <em>suspect</em> is a member that has missed a ping of the failure detector, but does not count as down yet.
+ * Unless too few others are up, the view calls it neither readable nor writable, though it {@code mayAnswer} and {@code
+ * mayStore}. A <em>site</em> is a data centre, and the nodes in this node's own site are <em>near</em>. A
+ * <em>document</em> is a JSON value in a bucket with the policy {@code merge}. A <em>delta</em> is the difference
+ * between its new state and an earlier one, the <em>base</em>.
  *
  * <p>Each data loop handles one event at a time and has its own coordinator. So nothing here needs a lock, and nothing
  * reads a clock or sends a message by itself: the time and the collector of effects come with each event
