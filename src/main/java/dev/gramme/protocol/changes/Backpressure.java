@@ -44,6 +44,7 @@ final class Backpressure {
         ClusterView view = node.view();
         long delayMillis = waiting.delayNanos(node.now().nanos()) / EventContext.NANOS_PER_MILLI;
         boolean wasBehind = isBehind;
+        // Writers get their permits from published changes, so throttling after an empty page would stop them.
         isBehind = published > 0
                 && (isContended || waiting.size() >= MANY_KEYS)
                 && delayMillis
@@ -51,7 +52,8 @@ final class Backpressure {
         if (!isBehind && !wasBehind) {
             return;
         }
-        // For how long the throttling holds unless it is renewed. 0 ends it.
+        // For how long the throttling holds unless it is renewed. It must outlast the next page, which renews it. 0
+        // ends it.
         int millis = isBehind ? (int) Math.min(MAX_DELAY_MILLIS + 2 * pageMillis, MAX_PACE_MILLIS) : 0;
         for (NodeId member : view.topology().members()) {
             if (view.mayAnswer(member) && view.understands(member, Formats.PACED_HISTORIES)) {

@@ -84,6 +84,7 @@ final class Barrier {
 
     private void ask() {
         for (NodeId member : topology.members()) {
+            // A round also begins when the last one has passed, and then may have no callers.
             if (!ofThisRound.isEmpty()
                     && !isComplete(member)
                     && requests.node.view().mayAnswer(member)) {

@@ -114,7 +114,9 @@ public final class ChangeStreams {
     private final Map<Shard, HeadWatch> heads = new LinkedHashMap<>();
     private final Map<Shard, Barrier> barriers = new LinkedHashMap<>();
     private final Set<Shard> closing = new LinkedHashSet<>();
+    /** The shards that this node has closed. It need not close them again, nor delete their heads. */
     private final Set<Shard> closed = new LinkedHashSet<>();
+
     private final Queue<Runnable> nextReads = new ArrayDeque<>();
     private final ByteBudget pagesInProgress;
     private final ByteBudget headReads;
@@ -413,6 +415,10 @@ public final class ChangeStreams {
         }
     }
 
+    /**
+     * A reader has found the shard open. If its stream has ended, close it now, or the reader would wait for the next
+     * periodic check.
+     */
     private void closeIfEnded(Shard shard) {
         if (hasEnded(shard)) {
             close(shard);
@@ -422,6 +428,7 @@ public final class ChangeStreams {
     /**
      * Handles a position in a stream that this node does not know. The node may have lost its disk or been away, and
      * would then wrongly tell the reader that the stream is gone. So it first compares its buckets with the others'.
+     * That is conclusive if a majority has the same buckets, or if they list the stream as ended.
      */
     private void lookFor(Shard shard, Consumer<ChangesOutcome> otherwise, Runnable ifFound) {
         node.compareBuckets(isMajority -> {

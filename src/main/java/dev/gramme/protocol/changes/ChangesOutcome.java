@@ -17,7 +17,7 @@ public sealed interface ChangesOutcome {
     /**
      * One event of a stream.
      *
-     * @param at the event's own place
+     * @param at the position at which a reader gets this event
      * @param next where a reader goes on that has handled this event
      * @param wallMillis when the change was made; in a stream of keys, when it was published
      * @param value the present state of the key, or in a history its new one; null if the reader wants no values

@@ -61,6 +61,7 @@ public final class Expiries {
             }
             next.add(expiry);
             if (next.size() > MAX_REMEMBERED) {
+                // Forget the farthest expiry. The background search or the purge finds that value later.
                 byKey.remove(next.removeLast().key);
             }
         }

@@ -197,7 +197,7 @@ public final class Flushes {
 
     /**
      * Stops waiting for notices that have left the outbox, which {@link #watching} misses if their delivery began
-     * earlier.
+     * earlier. It stops at the first one that is still there, since the flush has to wait anyway.
      */
     private void dropDelivered(Flush flush) {
         while (!flush.awaited.isEmpty() && readsLeft > 0) {

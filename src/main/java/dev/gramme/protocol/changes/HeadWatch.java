@@ -168,6 +168,7 @@ final class HeadWatch {
         hasEntries = true;
         endedReads = begunReads;
         readNanos = requests.nowNanos();
+        // The publisher tells a watcher only once, so ask again after each read.
         if (shard.publisher(requests.node.view()) instanceof NodeId publisher) {
             requests.node.send(publisher, new ShardMessage.Watch(shard, head.number()));
         }
@@ -192,7 +193,9 @@ final class HeadWatch {
         fail(why);
     }
 
-    /** Ends all waits. */
+    /**
+     * Ends all waits. The cached head may be stale by now, so it is read again for the next reader that has to wait.
+     */
     void fail(ChangesOutcome why) {
         endedReads = begunReads;
         isOutdated = true;

@@ -9,15 +9,22 @@ import dev.gramme.protocol.codec.FieldCodec;
 /**
  * The entry in the outbox that says that a key has changed.
  *
- * @param isDeferred whether it is sent only after the ring change that takes the key from most of its owners
+ * @param isDeferred whether it waits for the end of a ring change in which most of the key's owners depart. They may
+ *     answer a reader without the write, so the key is announced a second time
  */
 record Notice(Key key, boolean isDeferred) {
-    /** The bucket of an entry only tells notices from the outbox's other entries. */
+    /**
+     * Whether an entry of the outbox is a notice. Its bucket serves only as that mark; the changed key's bucket is in
+     * its name.
+     */
     static boolean isOne(Key entry) {
         return entry.bucket().equals(ChangeStream.PAGES);
     }
 
-    /** Whether the entry is a notice about this bucket that does not wait for a ring change. */
+    /**
+     * Whether the entry is a notice about this bucket that does not wait for a ring change. A flush waits only for
+     * those, or it would last as long as that change.
+     */
     static boolean isDueFor(Key entry, String bucket) {
         return isOne(entry)
                 && of(entry) instanceof Notice(Key key, boolean isDeferred)

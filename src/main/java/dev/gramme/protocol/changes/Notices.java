@@ -54,7 +54,10 @@ public final class Notices implements OutboxConsumer {
     /** Across data centres, the timeout grows by so many round trips, enough to publish two batches of events. */
     private static final int ROUND_TRIPS = 50;
 
-    /** The outbox tries a notice again within this time, so one that failed earlier has been delivered since. */
+    /**
+     * How long a failed notice counts as lag. The outbox tries it again within this time, so by then it has been
+     * delivered or has failed anew.
+     */
     private static final int FAILURE_MILLIS = ScanSchedule.MAX_PAUSE_MILLIS + 1_000;
 
     private static final int MAX_STALLED = 4_096;

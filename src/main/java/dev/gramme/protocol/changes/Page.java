@@ -111,7 +111,10 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
         return new Position(shard, number + 1, 0, link.stamp);
     }
 
-    /** Whether a reader at a position in this page has come by way of these pages, and not of lost ones. */
+    /**
+     * Whether a reader at a position in this page has come by way of these pages, and not of lost ones. It has the
+     * stamp of this page if it has seen a part of it, and otherwise that of the page before.
+     */
     boolean continues(Position position) {
         return position.stamp() == link.stamp || (position.index() == 0 && position.stamp() == link.previous);
     }

@@ -59,6 +59,7 @@ final class PageFill {
         this.then = then;
         this.keys = keys;
         this.areReadsLimited = requests.node.view().noneLacks(Formats.PACED_HISTORIES);
+        // A read without a limit may bring more than its share, so larger shares keep fewer of them in flight.
         this.shareBytes = Math.max(
                 areReadsLimited ? MIN_SHARE_BYTES : 4 * MIN_SHARE_BYTES, Page.MAX_BYTES / Math.max(1, keys.size()));
         this.unread = new ArrayDeque<>(keys);
@@ -125,6 +126,7 @@ final class PageFill {
                 && !oldest.changes().isEmpty()) {
             key.lastNoticed = oldest.changes().getLast().id();
         }
+        // A limited read has reserved its room. Any other may arrive when the page is full already.
         boolean hasRoom = areReadsLimited || usedBytes < Page.MAX_BYTES;
         int count = hasRoom ? Math.min(oldest.changes().size(), Page.MAX_ENTRIES - entries.size()) : 0;
         boolean isFinished = oldest.areAll() && count == oldest.changes().size();
@@ -138,6 +140,7 @@ final class PageFill {
         } else if (count > 0) {
             unfinished.add(key);
         } else {
+            // None of its changes has fitted. It is read again with a larger limit, or comes first in the next page.
             unread.addFirst(key);
         }
     }

@@ -80,7 +80,11 @@ final class PageRead {
         return events.size() == query.limit() || bytes >= Page.MAX_BYTES;
     }
 
-    /** Adds the page's events from the position on. An expired page arrives as an empty one with the number 0. */
+    /**
+     * Adds the page's events from the position on. An expired page arrives as an empty one with the number 0. A
+     * position beyond the entries of a page is invalid, except in the empty page that closes the shard: DynamoDB's
+     * readers may ask for the events after its sequence number.
+     */
     private void take(Page page) {
         if (page.number() != position.page()
                 || (position.index() > page.entries().size() && !page.link().isLast())) {

@@ -61,7 +61,10 @@ final class Publisher {
 
     private static final int PAGE_SECONDS = Page.KEPT_SECONDS + Page.GRACE_SECONDS;
 
-    /** Well below the time for which owners wait for an answer. */
+    /**
+     * How often owners are told that their notices still wait here. It is well below their timeout, after which they
+     * would send them again.
+     */
     private static final long REPORT_NANOS = 500 * EventContext.NANOS_PER_MILLI;
 
     private static final int MAX_WAITING_KEYS = 8 * Page.MAX_ENTRIES;
@@ -102,12 +105,15 @@ final class Publisher {
     private @Nullable Settled head;
 
     /**
-     * The view of the cluster in which the head was read last. In any other, a rival may have added pages that are lost
-     * by now.
+     * The view of the cluster in which the head was read last. After a change, a rival may have added pages, and the
+     * head may have gone back to the version that this node knows. The next append would then succeed without noticing
+     * the loss, so the head is read again.
      */
     private @Nullable ClusterView headView;
 
+    /** The number of the last page that this publisher has appended; 0 if there is none. */
     private long lastPublished;
+
     private long beganNanos;
     private long reportedNanos;
     /**

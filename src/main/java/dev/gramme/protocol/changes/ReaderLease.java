@@ -52,6 +52,7 @@ public final class ReaderLease {
     /** Is to be called repeatedly until it returns true. */
     public boolean tryAcquire() {
         Entry found = register.read();
+        // The key has changed, so its holder may be alive. The wait for a takeover begins again.
         if (!found.equals(known)) {
             known = found;
             sinceNanos = nanoClock.getAsLong();
@@ -97,6 +98,8 @@ public final class ReaderLease {
             long beganNanos = nanoClock.getAsLong();
             if (register.write(next)) {
                 known = next;
+                // Count from before the write: another instance may have seen it, and begun its wait, at any time
+                // since.
                 sinceNanos = beganNanos;
                 isHeld = true;
                 return true;

@@ -33,7 +33,10 @@ public final class SequenceNumbers {
                         at.shard().number());
     }
 
-    /** Returns the number of the empty page that closes a shard, given the position after that page. */
+    /**
+     * Returns the number of the empty page that closes a shard, given the position after that page. DynamoDB's API
+     * reports it as the end of the shard's range.
+     */
     public static String ofLastPage(Position end) {
         return of(new Position(end.shard(), end.page() - 1, 0, end.stamp()));
     }

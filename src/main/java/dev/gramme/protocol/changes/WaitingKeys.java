@@ -93,6 +93,8 @@ final class WaitingKeys {
             Waiting waiting = all.computeIfAbsent(key, first -> new Waiting(key, nowNanos));
             waiting.senders.add(from);
             waiting.batches.add(batch);
+            // This notice may be for a later change than the last read has seen, so the next read must find the newest
+            // one again.
             waiting.lastNoticed = null;
         }
     }

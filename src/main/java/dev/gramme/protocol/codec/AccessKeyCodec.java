@@ -59,6 +59,7 @@ public final class AccessKeyCodec {
         }
         AccessKeyTable table = read(in, format);
         in.end("the access keys");
+        // A table is always written in its oldest format, so that equal tables have equal bytes.
         if (formatOf(table) != format) {
             throw in.malformed("access keys in format " + format + ", which need format " + formatOf(table));
         }
@@ -157,7 +158,10 @@ public final class AccessKeyCodec {
         return grant;
     }
 
-    /** Reads the dot of the next entry, after those of the entries {@code before} it. */
+    /**
+     * Reads the dot of the next entry, after those of the entries {@code before} it. {@code seen} must cover it, or a
+     * merge could not tell later that the entry was removed.
+     */
     private static Dot readDot(ByteReader in, CausalContext seen, SortedMap<Dot, ?> before) {
         Dot dot = CommandCodec.readDot(in);
         if (!seen.covers(dot) || !before.isEmpty() && before.lastKey().compareTo(dot) >= 0) {

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A page is encoded as its format (1 byte), a flag whether there are states, the number of keys, each key (bucket,
  * name, and state or digest), a flag false if more keys follow on the next page, and
- * the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced values.
+ * the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced values,
+ * which versions that know only format 1 can't read.
  *
  * <p>A page has the oldest format that can express it, so that older versions can read as many pages as possible:
  *
@@ -42,6 +43,7 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
     /** The newest format. */
     public static final int FORMAT = 6;
 
+    // Each older format is named after a feature that the next one adds: see the list above.
     private static final int FORMAT_WITHOUT_DOTS = 1;
     private static final int FORMAT_WITHOUT_RANGES = 2;
     private static final int FORMAT_WITHOUT_LISTS = 3;

@@ -98,6 +98,7 @@ public final class CatalogueCodec {
                             writeStream(out, ended.stream()).int64(ended.time()).text(ended.table()));
         }
         out.int64(bucket.time());
+        // Only the fixed properties have their times here. Tagged ones carry their own.
         bucket.times().stream().limit(PropertySlot.FIXED_COUNT).forEach(out::int64);
         if (!bucket.tagged().isEmpty()) {
             out.list(bucket.tagged(), value -> writeTagged(out, value));
@@ -149,6 +150,7 @@ public final class CatalogueCodec {
         List<EndedStream> ended = (flags & ENDED_STREAMS) == 0 ? List.of() : readEndedStreams(in);
         long time = in.int64("time");
         List<Long> times = readNumbers(in, (flags & TIMES) == 0 ? 0 : PropertySlot.FIXED_COUNT);
+        // Such a bucket is written without the times. A second encoding would give equal catalogues different hashes.
         if (!times.isEmpty() && times.stream().allMatch(each -> each == time)) {
             throw in.malformed("the times of a bucket's properties only repeat the bucket's time");
         }

@@ -4,7 +4,11 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.protocol.message.Message;
 
-/** Encodes the messages by which members compare their clocks. */
+/**
+ * Encodes the messages by which members compare their clocks. A reply repeats the request's time, from which the asker
+ * gets the round trip. It also has the clock of the sender's machine, the time that the sender uses, how much later
+ * that may be (its <i>doubt</i>), and whether it goes back to a majority of the members' clocks.
+ */
 final class ClockCodec {
     private ClockCodec() {}
 

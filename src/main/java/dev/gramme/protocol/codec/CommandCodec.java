@@ -63,13 +63,16 @@ public final class CommandCodec {
     private static final int FAILED = 1;
     private static final int INDETERMINATE = 2;
 
+    /** The failures that have a number on the wire. The others are sent as {@code OVERLOADED}. */
     static final Failure[] FAILURES =
             Arrays.stream(Failure.values()).map(Failure::reported).distinct().toArray(Failure[]::new);
+
     private static final Action NO_ACTION = new Action.Put(Content.delete());
 
     /**
      * A failure that has no number on the wire. It is sent as {@code OVERLOADED}, and the receiver recognises it by
-     * {@code wireText}, which must therefore never change. Users read the text of {@code outcome} instead.
+     * {@code wireText}, which must therefore never change. Users read the text of {@code outcome} instead. It must be
+     * recognised because it is <i>final</i>: after an ordinary overload, the sender would try another coordinator.
      */
     private record FinalOverload(PutOutcome.Failed outcome, String wireText) {}
 
@@ -92,7 +95,10 @@ public final class CommandCodec {
 
     private CommandCodec() {}
 
-    /** Whether a content type marks a patch, a stored document or a stub. No client's value may have it. */
+    /**
+     * Whether a content type marks a patch, a stored document or a stub. No client's value may have it, or nodes would
+     * mistake the value for one of those.
+     */
     public static boolean isReserved(String contentType) {
         if (!contentType.regionMatches(true, 0, RESERVED, 0, RESERVED.length())) {
             return contentType.startsWith(Stub.TYPE);

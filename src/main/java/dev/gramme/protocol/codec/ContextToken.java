@@ -133,6 +133,7 @@ public final class ContextToken {
         }
         long length = in.varint("the context's length");
         int payloadStart = in.position();
+        // Negative if the token is longer than its length says.
         long missing = length + CHECKSUM_BYTES + MAC_BYTES - in.remaining();
         if (length < 0 || length > MAX_CHARACTERS || missing < 0) {
             throw new MalformedException("the context is damaged: its length is wrong");

@@ -5,8 +5,12 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.cluster.DiskEpoch;
 
-/** Encodes a {@link DiskEpoch}, and the message that carries two of them. */
+/**
+ * Encodes a {@link DiskEpoch}, and the message by which nodes detect a rolled-back disk. That carries two epochs: the
+ * sender's own, and the one that it remembers of the receiver.
+ */
 public final class DiskEpochCodec {
+    /** A generation of one byte, a boot id, and a count of one byte. */
     public static final int MIN_EPOCH_BYTES = 10;
 
     private DiskEpochCodec() {}

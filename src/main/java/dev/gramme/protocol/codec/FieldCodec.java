@@ -135,7 +135,7 @@ public final class FieldCodec {
 
     /**
      * Reads a fence, the number that tells how recent data is compared with the purges of tombstones. Messages in older
-     * revisions of the wire format have none, which counts as 0.
+     * revisions of the wire format have none, which counts as older than any purge.
      */
     static PurgeFence readFence(ByteReader in, int format) {
         return format >= Formats.FENCES ? in.fence("a fence") : PurgeFence.NONE;

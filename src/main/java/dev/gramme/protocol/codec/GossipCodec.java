@@ -164,6 +164,7 @@ public final class GossipCodec {
         if (format >= Formats.CLUSTER_IDS) {
             out.optional(m.identityReport(), identityReport -> writeIdentityReport(out, identityReport));
         }
+        // A ring's encoding is the same in all formats, so the evictions, which came later, stand apart from it.
         if (format >= Formats.EVICTIONS && m.ring() instanceof RingSnapshot ring) {
             RingSnapshotCodec.writeEvictions(out, ring);
         }
@@ -230,6 +231,7 @@ public final class GossipCodec {
     private static BitSet readPartitions(ByteReader in) {
         Bytes bits = in.bytes("incomplete partitions");
         BitSet partitions = BitSet.valueOf(bits.array());
+        // Trailing zero bytes would be a second encoding of the same set.
         if (partitions.toByteArray().length != bits.size()) {
             throw in.malformed("a set of partitions that ends with an empty byte");
         }

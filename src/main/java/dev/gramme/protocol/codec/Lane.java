@@ -18,7 +18,10 @@ public enum Lane {
     /** Transfers of partitions to new owners, anti-entropy and purges of tombstones. No client waits for them. */
     TRANSFERS(7);
 
-    /** In a {@link MessageType}: {@link #SMALL}, {@link #MEDIUM} or {@link #LARGE}, by the size of each message. */
+    /**
+     * In a {@link MessageType}: {@link #SMALL}, {@link #MEDIUM} or {@link #LARGE}, by the size of each message. It is
+     * only an alias, which {@link #forSize} resolves.
+     */
     static final Lane BY_SIZE = SMALL;
 
     private static final int MAX_SMALL_BYTES = 8 << 10;

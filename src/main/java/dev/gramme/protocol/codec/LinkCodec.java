@@ -20,6 +20,10 @@ final class LinkCodec {
                 header.number(), header.lane(), header.totalBytes(), header.offset(), in.bytes("a fragment"));
     }
 
+    /**
+     * Hands a fragment's bytes to {@code fragments} without a copy. Returns the message that they complete. Otherwise
+     * it returns the fragment without its bytes, since decoding always yields a message.
+     */
     static Message joinFragment(ByteReader in, MessageCodec.Fragments fragments) {
         Message.Fragment header = readHeader(in);
         ByteReader part = in.slice("a fragment");

@@ -108,6 +108,7 @@ public final class ListCodec {
 
     static void writeForward(ByteWriter out, Message.CoordinatePage m) {
         out.varint(m.id()).count(m.partition()).flag(m.range().hasRecords());
+        // A page has at least one key. With one subtracted, no bytes can ask for an empty one.
         writeRange(out, m.range()).count(m.maxKeys() - 1);
     }
 
@@ -290,6 +291,7 @@ public final class ListCodec {
                 in.int64("digest"));
     }
 
+    /** Reads an item's position in the order of an attribute. Splitting it only checks that it is well formed. */
     private static Bytes readPosition(ByteReader in) {
         try {
             return FullName.split(in.bytes("a position").array(), 0).joined();

@@ -120,6 +120,7 @@ public final class MessageCodec {
         if (type == null) {
             throw new UnsupportedMessageException("a message of unknown type " + number + " in format " + format);
         }
+        // A fragment in any other format is malformed, which the ordinary path below reports.
         if (fragments != null && type.messageClass() == Message.Fragment.class && format == Formats.FRAGMENTS) {
             return LinkCodec.joinFragment(in, fragments);
         }

@@ -39,7 +39,8 @@ import java.util.List;
  * Finds the oldest format that can express the contents of a message, for the types that have gained fields or enum
  * constants since their {@linkplain MessageType#firstFormat first format}. For example, a {@link Message.ReplicaPut}
  * needs format 2 only if a value in it expires. Each method returns the highest of the {@link Formats} that its
- * argument uses.
+ * argument uses. {@code FIRST} means that the contents need nothing special; {@link MessageType#formatOf} raises it to
+ * the type's first format.
  */
 final class MessageFormats {
     private MessageFormats() {}
@@ -165,11 +166,12 @@ final class MessageFormats {
         return when(key.isRecord(), Formats.RECORDS);
     }
 
+    /** A request of a sloppy quorum names no ring, and has 0. */
     private static int ofRing(long strictRing) {
         return when(strictRing != 0, Formats.STRICT_RINGS);
     }
 
-    /** Only a fence from before any purge can be left out. */
+    /** Only a fence from before any purge can be left out, because the receiver takes a missing fence for that one. */
     private static int ofFence(PurgeFence fence) {
         return when(!fence.isNone(), Formats.FENCES);
     }

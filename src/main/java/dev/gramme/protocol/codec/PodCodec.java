@@ -40,6 +40,7 @@ final class PodCodec {
                         format >= Formats.FOLLOWED_REPLICAS ? in.count("N", Ring.MAX_REPLICAS) : 0));
     }
 
+    /** A pod that wants no particular N has 0. That is left out, so that older members can read its polls. */
     static int formatOf(Message.PodPoll poll) {
         return poll.sender().wantedReplicas() == 0 ? Formats.FOLLOWING : Formats.FOLLOWED_REPLICAS;
     }

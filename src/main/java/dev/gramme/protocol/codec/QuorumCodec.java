@@ -8,7 +8,11 @@ import dev.gramme.model.version.Content;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.StateDelta;
 
-/** Encodes the messages of gets and puts: those to a coordinator, and those from it to the replicas. */
+/**
+ * Encodes the messages of gets and puts: those to a coordinator, and those from it to the replicas. A field that an
+ * older format lacks is read as 0, which means that the sender does not know the receiver's boot, that the put is no
+ * offer with a time limit, or that the quorum is sloppy and names no ring.
+ */
 final class QuorumCodec {
     private QuorumCodec() {}
 

@@ -5,7 +5,10 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.cluster.NodeLoad;
 
-/** Encodes the messages by which nodes ask each other for their load and for reports. */
+/**
+ * Encodes the messages by which nodes ask each other for their load and for reports, announce the error on which they
+ * stop, and probe a link. A probe and its reply may be padded, to find out whether the link carries large messages too.
+ */
 final class ReportCodec {
     private ReportCodec() {}
 

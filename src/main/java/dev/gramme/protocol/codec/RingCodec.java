@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * than 768 bytes.
  *
  * <p>Decoding checks the rules of a ring: the members are in order, and each partition has min(N, members) different
- * owners. Anything else is malformed, and allocates nothing for missing owners.
+ * owners. Anything else is malformed, and the size is checked before the lists of owners are allocated.
  */
 final class RingCodec {
     /** An id of one letter, an empty zone, a weight. */
@@ -62,6 +62,7 @@ final class RingCodec {
                         "a partition has " + owners.size() + " owners, not " + width + ": " + ring);
             }
             for (NodeId owner : owners) {
+                // An owner that is no member is a bug, for which count() throws on the -1.
                 out.count(index.getOrDefault(owner, -1));
             }
         }

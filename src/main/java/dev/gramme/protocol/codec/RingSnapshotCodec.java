@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes what a node knows of the ring, for messages and for the node's own disk: the settled ring, the proposal and
- * the staged changes. A proposal without a target ring withdraws an earlier one. The enclosing message or file has the
- * number of the format.
+ * the staged changes, together called the <i>table</i>. A proposal without a target ring withdraws an earlier one. The
+ * enclosing message or file has the number of the format.
  *
  * <p>A proposal's <i>base</i> (the version of the ring that it changes) and its number of partitions Q are those of the
  * settled ring, and are not repeated. Nor is N, unless it changes.
@@ -103,7 +103,10 @@ public final class RingSnapshotCodec {
                 || table.staged().stream().anyMatch(change -> change.kind() == StagedChange.Kind.EVICT);
     }
 
-    /** Writes the evictions of both rings, which {@link #write} leaves out. */
+    /**
+     * Writes the evictions of both rings, which {@link #write} leaves out because its layout is the same in all
+     * formats.
+     */
     public static void writeEvictions(ByteWriter out, RingSnapshot table) {
         RingCodec.writeEviction(out, table.settled());
         if (table.proposal() instanceof Proposal proposal && proposal.target() instanceof Ring target) {
@@ -156,6 +159,7 @@ public final class RingSnapshotCodec {
             return new Proposal(number, proposer, settled.version(), null, new TreeSet<>());
         }
         int replicas = kind == OTHER_REPLICAS ? readReplicas(in) : settled.replicas();
+        // That would be a second encoding of SAME_REPLICAS.
         if (kind == OTHER_REPLICAS && replicas == settled.replicas()) {
             throw in.malformed("a change of N that leaves it at " + replicas);
         }

@@ -66,6 +66,7 @@ final class ShardCodec {
             case PACE ->
                 new ShardMessage.Pace(
                         shard, in.count("changes", Integer.MAX_VALUE), in.count("a duration", Integer.MAX_VALUE));
+            // Only PUBLISHED is left, because count() refuses any kind above PACE.
             default -> new ShardMessage.Published(shard);
         };
     }

@@ -67,24 +67,28 @@ public final class StateCodec {
     /** A flag in the same byte: the content expires. */
     private static final int EXPIRES = 4;
 
-    /** Stands in the place of the number of replaced writes, and is higher than that can be. */
+    /**
+     * The first of the <i>markers</i>, each of which announces an optional part. Format 1 had no flags for such parts,
+     * so a marker stands where a reader expects the number of replaced writes, and is higher than that can be. This one
+     * precedes the dots beyond the vector.
+     */
     private static final int FORMAT_SEVEN_MARKER = ReplacedWrites.MAX_REPLACED + 1;
 
-    /** Stands there in format 13. */
+    /** Precedes the ranges of those dots instead. Since format 13. */
     private static final int RANGES_MARKER = FORMAT_SEVEN_MARKER + 1;
-    /** Stands there before a register. */
+    /** Precedes a register. */
     private static final int REGISTER_MARKER = RANGES_MARKER + 1;
 
-    /** Stands there after a register, before its lock. Since format 14. */
+    /** Precedes a register's lock. Since format 14. */
     static final int LOCK_MARKER = REGISTER_MARKER + 1;
 
-    /** Stands there after a register and its lock, before its unsent changes. Since format 14. */
+    /** Precedes a register's unsent changes. Since format 14. */
     static final int CHANGES_MARKER = LOCK_MARKER + 1;
 
-    /** Stands there before the resent writes. Since format 16. */
+    /** Precedes the resent writes. Since format 16. */
     private static final int RESENT_MARKER = CHANGES_MARKER + 1;
 
-    /** Stands there at the end of a register, before its pre-consensus history. Since format 17. */
+    /** Precedes a register's pre-consensus history. Since format 17. */
     static final int PRE_CONSENSUS_HISTORY_MARKER = RESENT_MARKER + 1;
 
     private StateCodec() {}
@@ -393,6 +397,7 @@ public final class StateCodec {
         }
         Bytes value = givenValue != null ? givenValue : in.bytes("value");
         String contentType = in.text("content type");
+        // Only the tombstone of a document has bytes, which it needs for later merges, and it has a content type.
         if (tombstone && !value.isEmpty() && contentType.isEmpty()) {
             throw in.malformed("a tombstone with a value");
         }

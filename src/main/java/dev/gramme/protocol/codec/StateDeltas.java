@@ -53,7 +53,10 @@ public final class StateDeltas {
         return delta != null && delta.digest() == delta.baseDigest() && !state.equals(base) ? null : delta;
     }
 
-    /** Returns null if a delta would save little. */
+    /**
+     * Returns null if a delta would save little: a state is small, or the edits exceed a quarter of the new one. Also
+     * null if only one of them has a register.
+     */
     public static @Nullable StateDelta between(VersionSet base, VersionSet state) {
         if (!isLarge(base) || !isLarge(state) || (base.register() == null) != (state.register() == null)) {
             return null;
@@ -102,6 +105,7 @@ public final class StateDeltas {
     /** Returns the new state; null if {@code held} is neither the base nor the new state, or the delta is damaged. */
     public static @Nullable VersionSet apply(StateDelta delta, VersionSet held) {
         long digest = StateDigest.of(held);
+        // This node has the new state already, as after a duplicate or a delta that only names it.
         if (digest == delta.digest()) {
             return held;
         }

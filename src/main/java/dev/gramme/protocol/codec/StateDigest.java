@@ -59,6 +59,8 @@ public final class StateDigest {
         Register register = state.register();
         if (register != null) {
             hash = with(with(with(hash, register.accepted()), register.promised()), register.requests());
+            // The parts that came with later versions count only if they are present. So a state without them has the
+            // same digest at older members.
             hash = register.changes().isEmpty() ? hash : with(hash, register.changes());
             hash = register.hasPreConsensusHistory() ? with(hash, register.preConsensusHistory()) : hash;
             KeyLock lock = register.lock();

@@ -28,6 +28,7 @@ final class TransactionCodec {
     }
 
     private static void write(ByteWriter out, TransactionMessage.Attempt attempt) {
+        // An attempt without a dot stands for all attempts, and is sent by a node that recovers the transaction.
         out.bytes(attempt.transaction()).optional(attempt.dot(), dot -> CommandCodec.writeDot(out, dot));
     }
 

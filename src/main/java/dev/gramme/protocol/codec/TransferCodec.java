@@ -45,6 +45,7 @@ final class TransferCodec {
         FieldCodec.writeKeyOrNone(out, m.after()).flag(m.digestsOnly()).count(m.maxBytes());
         FieldCodec.writeFence(out, format, m.purgedFence());
         if (format >= Formats.FILE_TRANSFERS) {
+            // The hashes of the Merkle leaves that the asker has, so that the owner can skip equal ones.
             out.list(m.knownLeaves(), out::int64);
         }
     }

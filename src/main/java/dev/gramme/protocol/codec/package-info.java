@@ -13,6 +13,10 @@
  *       exception, or an allocation larger than the input.
  * </ul>
  *
+ * <p>Three conventions recur in the codecs. A {@code MIN_..._BYTES} constant is the size of the shortest item of a
+ * list, by which the reader rejects a count that the remaining bytes can't hold. A {@code sizeHint} only sizes buffers
+ * and budgets, so its constants are rough. The text that a reader passes with each field names it in error messages.
+ *
  * <h2>Formats</h2>
  *
  * <p>The first byte of a message is the number of the oldest format that can express it, and the second byte is its

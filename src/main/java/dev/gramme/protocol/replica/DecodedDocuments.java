@@ -8,7 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the documents that a loop has written last in decoded form, because they are likely to be changed again. */
+/**
+ * Keeps the documents that a loop has written last in decoded form, so that {@link DocumentWriter} need not decode one
+ * again for its next change. They are found by dot alone: a node's counters run over all keys, so no two documents
+ * share a dot.
+ */
 final class DecodedDocuments {
     private static final int MAX_DOCUMENTS = 16;
 
@@ -29,7 +33,11 @@ final class DecodedDocuments {
         }
     }
 
-    /** Removes and returns the version's document; null if it is not here, or if the content has changed since. */
+    /**
+     * Returns the version's document, and removes it because the caller is about to replace that version. Returns null
+     * if it is not here, or if the content differs: a version keeps its dot when its expiry is renewed or it becomes a
+     * stub, and a change of the cached document would undo that.
+     */
     @Nullable
     DocumentState take(Version version) {
         Cached cached = remove(version.dot());

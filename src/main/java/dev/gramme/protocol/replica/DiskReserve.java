@@ -18,9 +18,10 @@ public final class DiskReserve {
     private DiskReserve() {}
 
     /**
-     * A change must add no value, and must remove one. Other changes without a value, such as Paxos promises and
-     * tombstones for unknown keys, would use the reserve up while the rest of the cluster keeps writing. They are
-     * admitted only if the other owners can't form a majority, so that no delete could succeed without them.
+     * Whether a full disk stores {@code after} in place of {@code before}. The change must add no value, and must
+     * remove one. Other changes without a value, such as Paxos promises and tombstones for unknown keys, would use the
+     * reserve up while the rest of the cluster keeps writing. They are admitted only if the other owners can't form a
+     * majority, so that no delete could succeed without them.
      */
     public static boolean admits(VersionSet before, VersionSet after, int partition, NodeId self, ClusterView view) {
         List<Dot> held = dotsOfValues(before);
@@ -32,6 +33,7 @@ public final class DiskReserve {
         return state.values().stream().map(Version::dot).toList();
     }
 
+    /** Whether the other owners with free space are no majority, in one of the rings. */
     private static boolean isNeeded(int partition, NodeId self, ClusterView view) {
         return view.topology().quorums(partition).stream().anyMatch(owners -> {
             long others = owners.stream()

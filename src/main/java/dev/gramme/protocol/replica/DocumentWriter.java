@@ -60,6 +60,7 @@ final class DocumentWriter {
         for (PutCommand command : commands) {
             DocumentState.Attempt found = earlierAttempt(command, document);
             earlier = found == null ? earlier : found;
+            // A change is fresh unless the document has it, it is a reminder, or it has come twice in this batch.
             if (found == null
                     && command.options().duplicate() != RequestOptions.Duplicate.REMINDER
                     && keys.add(command.action().idempotencyKey())) {
@@ -115,7 +116,10 @@ final class DocumentWriter {
         return new VersionWriter.NewState(after, dot, time, context, content.expiresMillis());
     }
 
-    /** Lets the key remember those of the commands that were resent, and that the document knows. */
+    /**
+     * Lets the key remember those of the commands that were resent, and that the document knows. A document keeps only
+     * its latest changes, and another duplicate of these may still arrive.
+     */
     private static VersionSet rememberingResent(
             VersionSet state, List<PutCommand> commands, DocumentState document, EventContext event) {
         VersionSet after = state;
@@ -178,6 +182,7 @@ final class DocumentWriter {
         return earlier;
     }
 
+    /** Refuses a hedged or retried change that is so old that the document may have applied and forgotten it. */
     private static void refuseIfLate(PutCommand command, DocumentState document, VersionSet before, Now now) {
         if (command.options().attempt() instanceof AttemptTimes attempt) {
             long forgottenTime = Math.min(document.forgottenTime(), before.latestTime());

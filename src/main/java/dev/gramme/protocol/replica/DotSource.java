@@ -18,10 +18,17 @@ public interface DotSource {
     /** Returns a new dot for a key that this node coordinates as a fallback. */
     Dot mintForHint();
 
-    /** Whether this node writes as a provisional actor, and may yet resume that of its last boot. */
+    /**
+     * Whether this node writes as a <i>provisional</i> actor. After a clean shutdown it may resume its old actor, which
+     * keeps contexts small, but only once other members have confirmed that its disk was not rolled back. Until then it
+     * uses a new one.
+     */
     boolean isProvisional();
 
-    /** Covers all dots so far of the last boot's actor, while the current one is provisional. Empty otherwise. */
+    /**
+     * Covers all dots so far of the last boot's actor, while the current one is provisional. Empty otherwise. They
+     * belong to the last dots for which a background delete asks.
+     */
     CausalContext suspendedDots();
 
     /** Whether the next call may wait for the disk, because few of the reserved dots are left. */

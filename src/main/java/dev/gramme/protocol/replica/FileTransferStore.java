@@ -44,10 +44,15 @@ public interface FileTransferStore {
     /** @param next the position of the following piece; empty if this is the last one */
     record Piece(List<Bytes> parts, Bytes next) {}
 
-    /** Tells which states a received file may keep. Thread-safe. */
+    /**
+     * Tells which states a received file may keep. Those that need the side effects of a merge are left out, and arrive
+     * key by key later. Thread-safe.
+     */
     @FunctionalInterface
     interface Filter extends BiPredicate<Key, VersionSet> {
-        /** True only if all states with these traits pass the test. */
+        /**
+         * True only if all states with this summary pass the test, so that they need not be read. False is always safe.
+         */
         default boolean keepsAll(StateTraits traits) {
             return false;
         }

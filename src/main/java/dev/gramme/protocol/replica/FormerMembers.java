@@ -9,9 +9,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Remembers the last dots that nodes have announced as they left the ring. A background delete asks all members for
- * theirs, to spare the versions that are written while it runs. Former members can't be asked, so {@link ListResponder}
- * answers for them from here.
+ * Remembers the <i>last dots</i> that nodes have announced as they left the ring: a context that covers all their
+ * writes so far. A background delete asks all members for theirs, to spare the versions that are written while it runs.
+ * Former members can't be asked, so {@link ListResponder} answers for them from here.
  *
  * <p>An entry is needed only for as long as clocks can differ. After that, the timestamps of the node's versions show
  * that they are older than the delete.
@@ -25,6 +25,7 @@ final class FormerMembers {
 
     void left(NodeId node, CausalContext last, long nowNanos) {
         LastContext before = lastContexts.get(node);
+        // A node announces its dots each time that it gives up an actor, so keep those of its earlier actors too.
         lastContexts.put(node, new LastContext(before == null ? last : last.join(before.last), nowNanos));
     }
 

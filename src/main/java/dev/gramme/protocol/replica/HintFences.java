@@ -51,6 +51,8 @@ final class HintFences {
                 hints.put(key, new HintFence(partition, fence));
             }
         } else {
+            // The new state is merged into an earlier hint, and the result is as old as its oldest part. If that hint
+            // has no entry, its age is unknown, and must stay so.
             hints.computeIfPresent(key, (k, before) -> new HintFence(partition, PurgeFence.min(before.fence, fence)));
         }
     }

@@ -105,6 +105,7 @@ final class HintWriter {
         boolean owned = clusterState.owns(self, partition);
         VersionSet state = pointer ? stateView.owned(partition, key) : hint;
         List<Mutation> mutations = new ArrayList<>(recipients.size() + 1);
+        // The hint may point to a state that this node no longer has. Then there is nothing to pass on.
         for (NodeId recipient : state.isEmpty() ? List.<NodeId>of() : recipients) {
             if (!recipient.equals(self)) {
                 // A pointer is enough if this node's own replica has the state, already or by the merge below.

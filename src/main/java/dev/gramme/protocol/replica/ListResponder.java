@@ -55,6 +55,8 @@ final class ListResponder {
     }
 
     void answer(ListRequest request, EventContext event, BiConsumer<ListReply, EventContext> then) {
+        // The records of one key are usually small, so they need not queue behind large reads. If one is large after
+        // all, read() starts again in the other lane.
         boolean isOfOneKey =
                 request instanceof ListRequest.Keys keys && keys.range().isOfOneKey();
         answer(request, isOfOneKey ? ReadLane.RECORDS : ReadLane.LARGE, event, then);
@@ -218,7 +220,10 @@ final class ListResponder {
         return dots.suspendedDots().withUpTo(dots.mint()).withUpTo(dots.mintForHint());
     }
 
-    /** Tells all members the last dots of this node, which has left the ring. */
+    /**
+     * Tells all members the last dots of this node, which has left the ring. Background deletes no longer ask it, so
+     * the members answer in its place ({@link FormerMembers}).
+     */
     void sayFarewell(ClusterView view, Effects out) {
         ListReply.Dots last = new ListReply.Dots(ListReply.Dots.FAREWELL, ReplicaStatus.OK, lastDots());
         for (NodeId member : view.topology().members()) {

@@ -11,9 +11,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers roughly for which keys this replica has minted a version since the process started, so that a quarantine
- * finds them without reading the whole partition. The ring is divided into 2^24 equal <i>cells</i>, with a bit for
- * each, which takes at most 2 MiB. Not thread-safe.
+ * Remembers roughly for which keys this replica has minted a version since the process started, so that a
+ * <i>quarantine</i> finds them without reading the whole partition. That sets a partition's data aside because the node
+ * has missed a purge, but keeps the versions from this boot ({@link CurrentBootDots}). The ring is divided into 2^24
+ * equal <i>cells</i>, with a bit for each, which takes at most 2 MiB. Not thread-safe.
  */
 public final class MintedKeys {
     private static final int CELL_SHIFT = Long.SIZE - 24;

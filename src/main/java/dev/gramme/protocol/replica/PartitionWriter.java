@@ -47,10 +47,11 @@ public final class PartitionWriter {
         Batch batch = new Batch();
         for (Message.KeyState offer : offers) {
             VersionSet owned = stateView.owned(partition, offer.key());
+            // An equal state whose write has failed is only in memory. Asking for it again gets it written.
             if (StateDigest.of(owned) != offer.digest() || !stateView.isStored(offer.key(), null)) {
                 keys.add(offer.key());
             } else {
-                batch.waitFor(offer.key(), null);
+                batch.waitFor(offer.key(), /* hintFor= */ null);
             }
         }
         return new StateComparison(keys, new ArrayList<>(batch.pendingWrites));
@@ -99,8 +100,8 @@ public final class PartitionWriter {
             VersionSet merged = stateMerger.absorb(owned, key, entry.state(), new EventContext(clusterState, now, out));
             Mutation.SetState change = new Mutation.SetState(partition, key, merged);
             mutations.addAll(UnorderedWrites.save(self, change, List.of(owned, entry.state()), clusterState, out));
-            if (owned.equals(merged) && stateView.isStored(key, null)) {
-                waitFor(key, null);
+            if (owned.equals(merged) && stateView.isStored(key, /* hintFor= */ null)) {
+                waitFor(key, /* hintFor= */ null);
             } else {
                 mutations.add(change);
             }

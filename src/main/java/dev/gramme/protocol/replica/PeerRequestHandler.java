@@ -80,8 +80,10 @@ public final class PeerRequestHandler {
     private Message.KeyReply reply(Message.ReplicaGet get, ReadResult read, int partition, ClusterState cluster) {
         ReplicaStatus status = cluster.statusFor(get.ring(), read.status());
         PurgeFence purgedFence = cluster.purgeFences().purgedFence(partition);
+        // A known digest of 0 means that the coordinator has no state to compare.
         long digest = get.knownDigest() == 0 ? 0 : replica.digestOf(partition, read.state());
         boolean digestSuffices = get.knownDigest() == Message.ReplicaGet.DIGEST_SUFFICES;
+        // A ReplicaDigest has no fields for a status or for hints, so such answers need the full reply.
         if (digestSuffices
                 && status == ReplicaStatus.OK
                 && !read.hinted()
@@ -123,6 +125,7 @@ public final class PeerRequestHandler {
             return message.state();
         }
         int partition = cluster.partitionOf(message.key());
+        // The base of a delta is an owner's state, which a fallback does not have.
         return cluster.owns(self, partition)
                 ? StateDeltas.apply(delta, replica.stateView().owned(partition, message.key()))
                 : null;

@@ -53,6 +53,10 @@ public final class PendingStateView {
      */
     private final Map<Location, WriteId> failedWrites = new HashMap<>();
 
+    /**
+     * Never reset, because the locations of further failures are not recorded. From then on, duplicates are written
+     * again, which is slower but safe.
+     */
     private boolean tooManyFailedWrites;
 
     private long endedWrites;
@@ -92,6 +96,7 @@ public final class PendingStateView {
         return store.isWritable();
     }
 
+    /** Whether the disk accepts writes that free space. A full one still does, from its {@link DiskReserve}. */
     public boolean takesDeletes() {
         return store.takesDeletes();
     }
@@ -130,7 +135,10 @@ public final class PendingStateView {
         return state;
     }
 
-    /** Returns the hint for {@code owner}: null if there is none, and empty if it points to this node's own state. */
+    /**
+     * Returns the hint for {@code owner}: null if there is none, and empty if it is a pointer, which stands for this
+     * node's own state of the key.
+     */
     @Nullable
     VersionSet hint(int partition, Key key, NodeId owner) {
         VersionSet written = thisEvent.isEmpty() ? null : thisEvent.get(new Location(key, owner));
@@ -195,8 +203,8 @@ public final class PendingStateView {
 
     /**
      * Whether the state that this location shows is durable, or will be when its pending write is. If a write fails,
-     * for example on a full disk, its state stays visible, and no later write may follow. When the same state arrives
-     * again, it must not be acknowledged as stored.
+     * for example on a full disk, its state stays visible, and perhaps no later write replaces it. When the same state
+     * arrives again, it must not be acknowledged as stored.
      */
     public boolean isStored(Key key, @Nullable NodeId hintFor) {
         return !tooManyFailedWrites
@@ -208,7 +216,7 @@ public final class PendingStateView {
         return tooManyFailedWrites || !failedWrites.isEmpty();
     }
 
-    /** Notes that a write failed. Its state stays visible until the process ends. */
+    /** Notes that a write failed. Its state is not rolled back, so readers see it although it is only in memory. */
     private void persistFailed(WriteId writeId) {
         for (Location location : finish(writeId)) {
             tooManyFailedWrites |= failedWrites.size() >= MAX_FAILED_WRITES;
@@ -230,7 +238,7 @@ public final class PendingStateView {
         return locations;
     }
 
-    /** Names the present moment for {@link #isDurableSince}. */
+    /** Returns a count of the writes that have ended, which names the present moment for {@link #isDurableSince}. */
     long sequence() {
         return endedWrites;
     }

@@ -263,7 +263,8 @@ public final class Replica implements LocalReplica {
         if (target.isOwned()) {
             return fences.fence(partition);
         }
-        // A client's write is new, whatever fence this node has heard of.
+        // A client's write is new, whatever fence this node has heard of. But it is merged with any hints of the key,
+        // and the result then carries their fence.
         hints.recordFence(partition, target.key(), PurgeFence.HIGHEST, fences);
         return stateView.hinted(partition, target.key()).isEmpty()
                 ? fences.fence(partition)
@@ -344,7 +345,7 @@ public final class Replica implements LocalReplica {
         }
         if (clusterState.owns(self, partition)) {
             // An owner stores the state once. Its hint only points to that.
-            VersionSet hint = hints.hint(partition, key, hintFor, state, true, clusterState.policy(key));
+            VersionSet hint = hints.hint(partition, key, hintFor, state, /* pointer= */ true, clusterState.policy(key));
             Mutation.SetHint pointer = new Mutation.SetHint(partition, key, hintFor, hint);
             return mergeOwned(partition, key, state, delta, pointer, event);
         }
@@ -374,6 +375,7 @@ public final class Replica implements LocalReplica {
             return stateView.pendingWrite(key, null);
         }
         List<Mutation> logEntry = new ArrayList<>(unordered);
+        // The sender's delta leads to its own state. If the merge has another result, the log needs a new delta.
         StateDelta logged = delta != null && merged.equals(state) ? delta : StateDeltas.ofDocument(owned, merged);
         logEntry.add(new Mutation.SetState(partition, key, merged, logged));
         if (pointer != null) {

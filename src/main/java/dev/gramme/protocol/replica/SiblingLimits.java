@@ -32,6 +32,7 @@ final class SiblingLimits {
      */
     static Optional<Rejection> rejection(
             VersionSet before, CausalContext replaced, Content content, ConflictPolicy policy) {
+        // In both cases the put leaves a single version.
         if (before.siblings().isEmpty() || policy == ConflictPolicy.LAST_WRITE_WINS) {
             return Optional.empty();
         }
@@ -43,6 +44,8 @@ final class SiblingLimits {
                 bytes += StateCodec.sizeHint(sibling.content());
             }
         }
+        // Merges may have taken the key beyond a limit already. A put that shrinks it must pass, or clients could not
+        // resolve it step by step.
         if (siblings > MAX_SIBLINGS && siblings >= before.siblings().size()) {
             return Rejection.of("the key would have " + siblings + " siblings; the limit is " + MAX_SIBLINGS);
         }

@@ -76,12 +76,20 @@ final class SortedView {
     private final Map<Bytes, Row> bySort = new TreeMap<>();
     private final NavigableMap<Bytes, Row> byPosition = new TreeMap<>();
 
-    /** The window, from its lowest position to the first one above it; null if there is none. */
+    /**
+     * The window: {@code from} is its lowest position, and {@code to} the first one above it, or null if it is open at
+     * that end.
+     */
     private Bytes from = Bytes.EMPTY;
 
     private @Nullable Bytes to;
+    /** Whether no row was given up. Only then does {@link #digest} stand for all items. */
     private boolean isWhole = true;
+    /**
+     * The sum of the rows' digests. If owners report the same one, the coordinator knows that they hold the same items.
+     */
     private long digest;
+
     private long rowBytes;
 
     SortedView(KeyRange madeFor, long maxBytes) {
@@ -100,6 +108,7 @@ final class SortedView {
         }
 
         Bytes position = row.position;
+        // An item without a position is in no page, and is kept only to count in the digest.
         if (position == null ? isWhole && row.digest != 0 : isInWindow(position)) {
             bySort.put(row.sort, row);
             digest += row.digest;
@@ -170,6 +179,8 @@ final class SortedView {
             bytes += page.getLast().size();
         }
         boolean hasMore = left.hasNext() || !hasLow || !hasHigh;
+        // An empty page that ends at the edge of the window would not advance the listing, so a new view is needed. A
+        // digest of 0 means unknown, so a real one has its lowest bit set.
         return hasMore && page.isEmpty()
                 ? null
                 : new ListReply.Sorted(request.id(), ReplicaStatus.OK, page, hasMore, isWhole ? digest | 1 : 0);

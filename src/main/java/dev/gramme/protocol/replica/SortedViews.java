@@ -41,7 +41,10 @@ public final class SortedViews {
     private static final int ITEMS_OF_READ = 1_000;
     private static final int MAX_WAITING = 1_024;
 
-    /** A view is valid while these stay the same, like the read of a page. */
+    /**
+     * A view is valid while these stay the same. They change when the ring does, or when the partition is dropped or
+     * loses data, none of which passes through {@link #written}.
+     */
     private record Conditions(long epoch, int generation, long loss) {}
 
     private record PartitionKey(String bucket, Bytes name) {}
@@ -92,6 +95,7 @@ public final class SortedViews {
         Kept(ListRequest.Sorted first, Conditions conditions) {
             this.first = first;
             this.conditions = conditions;
+            // One view gets at most half of the memory, so that its own growth does not evict it.
             this.view = new SortedView(first.range(), maxBytes / 2);
             this.unread =
                     KeyRange.ofRecords(first.range().bucket(), first.range().prefix(), Bytes.EMPTY, null, false);

@@ -52,6 +52,8 @@ final class StateMerger {
             out.versionAltered(key);
         }
         long nowMillis = event.now().wallMillis();
+        // A version from a clock that was far ahead makes the remembered writes of both states look old. Keep those
+        // that are recent by this node's clock, or their retries would act again.
         return owned.mergeAndRemember(state)
                 .rememberingRecent(owned, nowMillis)
                 .rememberingRecent(state, nowMillis)

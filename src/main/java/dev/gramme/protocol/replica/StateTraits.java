@@ -13,7 +13,7 @@ import java.util.BitSet;
  * them} without reading them. Large SSTables store it, since format 17 of the data directory. Not thread-safe.
  */
 public final class StateTraits {
-    /** Actors are hashed into this many bits. */
+    /** Actors are hashed into this many bits. A collision only makes the receiver read the states. */
     private static final int ACTOR_BITS = 1 << 16;
 
     private final BitSet actors = new BitSet();
@@ -34,17 +34,25 @@ public final class StateTraits {
         return Math.floorMod(Hashes.mix(actor), ACTOR_BITS);
     }
 
-    /** False if no state's context names the actor. */
+    /**
+     * False if no state's context names the actor. If one names the receiver's, the receiver has lost writes, and must
+     * renew its actor.
+     */
     public boolean mayHaveSeen(long actor) {
         return actors.get(bitOf(actor));
     }
 
-    /** The highest {@link VersionSet#latestTime}. */
+    /**
+     * The highest {@link VersionSet#latestTime}. If it is not in the past, the receiver's clock must advance beyond it.
+     */
     public long latestTime() {
         return latestTime;
     }
 
-    /** Whether any state belongs to a strong key. */
+    /**
+     * Whether any state belongs to a strong key. That may have a lock or unsent changes, which the receiver must note
+     * in its outbox.
+     */
     public boolean hasRegisters() {
         return hasRegisters;
     }

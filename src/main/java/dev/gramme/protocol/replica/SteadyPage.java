@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.function.BiConsumer;
 
 /**
- * Turns a page of a listing into the answer to a {@link ListRequest.Steady}. Create it before the page is read.
+ * Turns a page of a listing into the answer to a {@link ListRequest.Steady}. Such a page of a strong bucket counts as
+ * this owner's vote on many keys at once. So only a <i>steady</i> state gets a digest: one that was durable when the
+ * request arrived, and has not changed since. Other keys are listed by name, and left to a get. Create this object
+ * before the page is read.
  *
  * <p>The store lists records with their states. Those of other keys are loaded afterwards, as for gets.
  */
@@ -103,6 +106,8 @@ final class SteadyPage {
                 return new KeyPage(keys.subList(0, i), keys.get(i - 1).name());
             }
             Key key = keyOf(listed);
+            // A state that is not in memory even after the load would make the loop wait for the disk, so it is
+            // skipped.
             if (store.isInMemory(partition, key) || !store.hasFile(partition)) {
                 VersionSet state = stateView.owned(partition, key);
                 int size = StateCodec.sizeHint(state);

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * Answers one {@link ListRequest.Survey}. It reads the partitions in batches, so that other reads get their turn.
  *
  * <p>Most of the partitions belong to other data loops, which may drop them or find damage at any moment. A partition
- * that has been emptied must not pass for empty. So it is left out unless it is intact and in the same generation
- * before and after its read, and no ring change takes it from this node.
+ * that was dropped or damaged would then look as if it had no keys. So it is left out unless it is intact and in the
+ * same generation before and after its read, and no ring change takes it from this node.
  */
 final class SurveyRead {
     private static final int BATCHES_AT_ONCE = 4;
@@ -90,6 +90,7 @@ final class SurveyRead {
         }
         batchesInFlight++;
         long wallMillis = event.now().wallMillis();
+        // The read moves to another thread only if the partition that it names has a file, so name such a one.
         int onDisk = batch.stream().filter(store::hasFile).findFirst().orElse(batch.getFirst());
         event.out()
                 .reads()
@@ -99,7 +100,7 @@ final class SurveyRead {
                         () -> read(batch, wallMillis),
                         event,
                         (found, at) -> batchEnded(found.get(), at),
-                        at -> batchEnded(new TreeMap<>(), at));
+                        /* startOver= */ at -> batchEnded(new TreeMap<>(), at));
     }
 
     private void batchEnded(SortedMap<Integer, ListReply.Page> found, EventContext event) {

@@ -86,6 +86,7 @@ public final class UnorderedWrites {
         return copies;
     }
 
+    /** False for a version that was replaced before the first proposal, and for a stub, whose value has expired. */
     private static boolean isWorthSaving(Version plain, Mutation.SetState result, ClusterState cluster) {
         if (Register.of(result.state()).preConsensusHistory().covers(plain.dot())) {
             return false;

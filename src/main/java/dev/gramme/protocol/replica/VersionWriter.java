@@ -41,7 +41,10 @@ import org.jspecify.annotations.Nullable;
  * Changes of documents and renewals of an expiry take the same path.
  */
 final class VersionWriter {
-    /** Refuses a plain write to a state with a register, which would lose this node's votes. */
+    /**
+     * A state with a register shows that the bucket is strong, although this node's catalogue does not say so yet. A
+     * plain write to it would lose this node's votes.
+     */
     private static final WriteResult STRONG = new WriteResult.Refused(
             Failure.UNAVAILABLE, "this node has not heard yet that the bucket is strong: try again");
 
@@ -85,6 +88,8 @@ final class VersionWriter {
         return switch (command.action()) {
             case Action.Put(Content content)
             when !isMerged && !content.isOfDocument() -> putValue(command, content, target, fence, event);
+            // In a bucket of documents, a put is a change too. If only the sender knows that the bucket is one,
+            // change() refuses it, where putValue() would store a plain value.
             case Action.Put put -> change(List.of(command), target, fence, event);
             case Action.Patch patch -> change(List.of(command), target, fence, event);
             case Action.ItemChange item -> throw new IllegalArgumentException("only a proposer changes an item");
@@ -133,6 +138,7 @@ final class VersionWriter {
             made = made.with(made.state().rememberingResent(content.idempotencyKey()));
         }
         VersionSet visible = made.state().resolve(policy).unexpired(event.now().wallMillis());
+        // Tombstones are no values, but a delete counts its own.
         int siblings = visible.values().size() + (content.tombstone() ? 1 : 0);
         return written(made, siblings, target, policy, fence, event);
     }

@@ -21,14 +21,20 @@
  * holds every version that it ever created for that key. If another node or a client has seen more of them, the store
  * has lost some. The node then continues as a new actor.
  *
+ * <p><b>Duplicates.</b> A retry or a hedge may send one write to several coordinators, which makes it <em>resent</em>.
+ * A key recognises the duplicates by their idempotency key, and keeps its resent writes in a separate list, from which
+ * ordinary writes can't push them before a late duplicate arrives. A <em>reminder</em> is a duplicate that only tells a
+ * coordinator that the write was resent, and never makes a version.
+ *
  * <p><b>Incomplete partitions.</b> A node that may have lost part of a partition ({@link
  * dev.gramme.protocol.core.replica.IncompletePartitions}) still accepts writes and creates versions: its actor is new,
  * and a version covers only what its writer has seen, here or elsewhere. It tells readers that its answer may be
  * incomplete, because R + W &gt; N relies on owners that hold all that they have acknowledged.
  *
  * <p><b>Ownership.</b> A node that owns the partition by neither ring stores nothing as an owner, and tells the sender
- * so. Its hints for other nodes survive when a change of the ring makes an owner a fallback or a fallback an owner
- * ({@code HintWriter}).
+ * so. An owner may keep hints for other owners too. Such a hint is normally an empty <em>pointer</em>, which stands for
+ * the node's own state of the key. Hints survive when a change of the ring makes an owner a fallback or a fallback an
+ * owner ({@code HintWriter}).
  *
  * <p><b>Many keys at once.</b> {@link PartitionWriter} merges whole pages of a partition in the same
  * way. {@link BackupRestore} does so for backups, unless they are older than the last purge of

@@ -111,6 +111,7 @@ public final class Acceptor {
         }
     }
 
+    /** Whether the partition has lost data permanently, and so may lack writes that were decided. */
     boolean isLost(int partition) {
         return incompletePartitions.isLost(partition);
     }
@@ -192,6 +193,7 @@ public final class Acceptor {
             case VoteRequest.Accept accept -> accept.state();
             case VoteRequest.AcceptDelta accept -> {
                 VersionSet state = StateDeltas.apply(accept.delta(), held);
+                // The promise was checked against the ballot that the delta names, so the state must have that one.
                 yield state != null && Register.of(state).accepted().equals(ballotOf(accept)) ? state : null;
             }
         };
@@ -216,6 +218,7 @@ public final class Acceptor {
             return false;
         }
         long history = UnsentChanges.historyOf(cluster.bucket(request.key().bucket()));
+        // An older proposer sends no stream time, so all its Prepares would be refused. Only its Accepts are checked.
         return request instanceof VoteRequest.Prepare prepare
                 ? prepare.streamTime() < history && cluster.view().understands(from, Formats.HISTORY_LEASES)
                 : UnsentChanges.streamOf(after) < history;

@@ -8,13 +8,14 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Keeps a proposer from writing without events after a bucket's history was turned on and it has missed the news.
+ * Stops a proposer that has not heard that a bucket's history was turned on, and so would not record its writes for it.
  * Owners that know of the history refuse its Accept, but that is too late: the proposer has accepted the state itself
  * by then, and a later round may adopt it. The history would then lack that write.
  *
- * <p>A won poll shows that the proposer was not behind when it opened the poll. That gives it a lease on the bucket,
- * and it proposes only commands that arrived before the lease ended. Without a lease it begins with a Prepare, which
- * informed owners refuse too. A request that begins a history waits until the leases of absent members have ended.
+ * <p>Such owners grant it no poll, so a won poll shows that it had missed no history when it opened the poll. That
+ * gives it a lease on the bucket, and it proposes only commands that arrived before the lease ended. Without a lease it
+ * begins with a Prepare, which informed owners refuse too. A request that begins a history waits until the leases of
+ * absent members have ended.
  */
 final class HistoryLeases {
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LargeRounds {
     private static final long BASE_BYTES = 8 << 20;
 
-    /** The rounds of smaller states never wait. */
+    /** The rounds of states up to this size never wait, so that a few large keys can't hold up all others. */
     private static final long SMALL_BYTES = 64 << 10;
 
     /** Used only for lookups. */

@@ -261,6 +261,7 @@ public final class LocalProposer implements Proposer {
         if (!view.topology().settled().owns(self, partition)) {
             return abstention(ReplicaStatus.NOT_OWNER, self);
         }
+        // This node has just started or has been away, so other nodes may own the partition by now.
         if (!view.isCurrent()) {
             return new PutOutcome.Failed(Failure.UNAVAILABLE, self + Admission.RING_UNCONFIRMED);
         }

@@ -25,6 +25,7 @@ public record LockedValue(Version version, int sizeBytes) {
 
     static Content encode(Version current, boolean isAsked) {
         int size = current.content().value().size();
+        // A tombstone is never left out, because the empty stand-in below would look like a value.
         if (isAsked || size <= MAX_UNASKED_BYTES || current.content().tombstone()) {
             return Content.value(StateCodec.encode(Register.alone(current)), "");
         }
@@ -43,7 +44,10 @@ public record LockedValue(Version version, int sizeBytes) {
         return new LockedValue(version, size == null ? version.content().value().size() : Integer.parseInt(size));
     }
 
-    /** Also true for a value that is really empty. */
+    /**
+     * Whether the value may still have to be read. Also true for a value that is really empty: if an older node has
+     * answered, the size is 0 in both cases.
+     */
     public boolean mayBeLeftOut() {
         return !version.content().tombstone() && version.content().value().isEmpty();
     }

@@ -37,7 +37,8 @@ record Outcomes(NodeId proposer, int votes) {
 
     /**
      * Returns an outcome that shows the result of a command, such as the old item of a DynamoDB write, in place of the
-     * key's value. It stands for no version, so its dot is the placeholder {@code OUTDATED}.
+     * key's value. It stands for no version, so its dot is the placeholder {@link StrongKeyMachine#OUTDATED}, which no
+     * condition matches.
      *
      * @param result null if it is not known
      * @param time hybrid logical time of the key's version

@@ -32,7 +32,7 @@ import java.util.Queue;
 final class PacedWrites {
     private static final double WRITES_PER_CHANGE = 0.5;
 
-    /** The most writes that wait at all gates together, so that other buckets keep their share of the loop. */
+    /** The most writes that wait at the gates of this loop, so that other buckets keep their share of the loop. */
     private static final int MAX_WAITING = 512;
 
     private static final long MAX_WAITING_BYTES = 16 << 20;
@@ -72,8 +72,9 @@ final class PacedWrites {
     }
 
     /**
-     * Returns the fraction of the shard's partitions for which this loop proposes, counting at least one. Every
-     * proposing loop gets the same message, so each takes only this share of the permits.
+     * Returns the fraction of the shard's partitions for which this loop proposes. Every proposing loop gets the same
+     * message, so each takes only this share of the permits. It counts at least one partition: a write may also reach
+     * an owner that is not the first, and would otherwise never get a permit.
      */
     private double shareOf(Shard shard, int shards, ClusterView view, NodeId self) {
         int partitions = view.ring().partitions();

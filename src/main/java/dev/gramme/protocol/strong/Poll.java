@@ -40,7 +40,8 @@ final class Poll {
     private final List<NodeId> granted = new ArrayList<>(3);
     /**
      * The owners that abstain or can't be reached, each with the reason. One that has promised a higher ballot is not
-     * among them: it only raises {@link #outbidBy}, and still counts as silent.
+     * among them: it only raises {@link #outbidBy}, and still counts as silent. Being outbid only makes the round try a
+     * higher ballot, whereas lost polls make it fail.
      */
     private final SortedMap<NodeId, String> refusing = new TreeMap<>();
 
@@ -52,7 +53,10 @@ final class Poll {
 
     private Ballot outbidBy = Ballot.NONE;
 
-    /** Whether full disks are the only reason for the refusals so far. */
+    /**
+     * Whether full disks are the only reason for the refusals so far. The client is then told so, and not that owners
+     * are unavailable.
+     */
     private boolean isOnlyFull = true;
 
     /** @param own the proposer's state after its own vote */
@@ -122,7 +126,10 @@ final class Poll {
         }
     }
 
-    /** The owners that may yet answer that they lack the base. */
+    /**
+     * The owners that may yet answer that they lack the base. A decided round lingers for them, so that they get the
+     * whole state.
+     */
     List<NodeId> silentOnDelta() {
         return sentDelta.stream().filter(this::isAwaited).toList();
     }
@@ -187,7 +194,7 @@ final class Poll {
         return !granted.contains(self) && majority.isReachedBy(granted::contains);
     }
 
-    /** Whether too few owners are left that can vote. */
+    /** Whether too few owners are left that can vote, or this node has refused, without which no poll is won. */
     boolean isLost() {
         return refusing.containsKey(self) || !majority.isReachedBy(owner -> !refusing.containsKey(owner));
     }

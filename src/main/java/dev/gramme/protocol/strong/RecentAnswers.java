@@ -27,7 +27,9 @@ import java.util.stream.Stream;
 final class RecentAnswers {
     static final int MAX_BYTES = 4_096;
 
+    /** Enough for all commands of one proposal. */
     private static final int MAX_FINGERPRINTS = Round.MAX_COMMANDS;
+
     private static final int ROW_BYTES = 16;
     private static final int ROW_CONTENT_BYTES = 12;
 
@@ -105,6 +107,8 @@ final class RecentAnswers {
 
     /** @param kept what to store of {@code whole}, if there is room */
     void add(long keyHash, int nowSeconds, Bytes whole, Bytes kept) {
+        // An answer is over if the same idempotency key is tried again after a refusal, or if it is too old. One from a
+        // clock that was far ahead counts as old too, or it would stay until that time.
         Predicate<Answer> isOver =
                 old -> old.keyHash == keyHash || Math.abs(nowSeconds - old.seconds) > window.strongSeconds();
         answers.removeIf(isOver);
@@ -118,7 +122,10 @@ final class RecentAnswers {
         }
     }
 
-    /** Drops the oldest answers and fingerprints for which there is no room. */
+    /**
+     * Drops the oldest answers and fingerprints for which there is no room. {@code isItem} says that the key holds a
+     * DynamoDB item, whose answers are results and never bare expiries.
+     */
     void trim(boolean isItem) {
         int size = 0;
         for (Answer answer : answers) {

@@ -101,7 +101,8 @@ final class RecentRequests {
 
     /**
      * Returns the earlier request with the same idempotency key; null if none is remembered. A refusal counts only for
-     * the very same request, so a client may try again with another condition.
+     * the very same request, so a client may try again with another condition. A success counts for any request, so
+     * that the reuse of its key is noticed.
      */
     @Nullable
     Earlier find(PutCommand command, ProposedAnswers proposed) {
@@ -113,6 +114,7 @@ final class RecentRequests {
             // The cast keeps the entry's last four bytes: the digest and the result.
             int rest = (int) in.int64("time, digest and result");
             if (hash == keyHash) {
+                // A last byte that is no Result, such as COMMITTED, must not throw and so make the key unusable.
                 Result result = Result.values()[Math.min(rest & 0xFF, Result.CHANGE_REFUSED.ordinal())];
                 boolean isSame = rest >>> Byte.SIZE == digest(command, result);
                 found = isSame || result == Result.DONE
@@ -182,7 +184,10 @@ final class RecentRequests {
                 .forEach(entry -> entries.raw(entry.array(), 0, ENTRY_BYTES));
     }
 
-    /** The digest of a refused request includes its conditions. */
+    /**
+     * The digest of a refused request includes its conditions, so that {@link #find} does not repeat the refusal for a
+     * request with other ones.
+     */
     private static int digest(PutCommand command, Result result) {
         CRC32C crc = command.action().checksum();
         if (result != Result.DONE && command.mode() instanceof Preconditions preconditions) {

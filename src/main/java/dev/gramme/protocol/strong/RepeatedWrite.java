@@ -59,7 +59,9 @@ final class RepeatedWrite {
                 .toBytes();
     }
 
-    /** Returns the part of such an answer that the key stores. */
+    /**
+     * Returns the part of such an answer that the key stores. Of one with a large document, that is only the expiry.
+     */
     static Bytes keptOf(Bytes answer, PutCommand command) {
         if (answer.size() <= Long.BYTES + MAX_DOCUMENT_BYTES) {
             return answer;
@@ -148,6 +150,7 @@ final class RepeatedWrite {
                 && hasWrittenCurrentVersion();
     }
 
+    /** Empty if the earlier attempt looks like a different request, whose answer would not fit this one. */
     private Bytes rememberedAnswer() {
         return earlier.isSame() ? earlier.answer() : Bytes.EMPTY;
     }

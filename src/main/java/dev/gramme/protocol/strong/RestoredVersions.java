@@ -19,8 +19,8 @@ import java.util.TreeMap;
  * <p>First, a version's timestamp also rises without a write: when the value expires, when a refused request renews a
  * tombstone to delay its purge, and when the version is restored. Such a version carries the time of the original write
  * along ({@link #writtenTime}): a tombstone in its metadata, and a restored version in place of its idempotency key.
- * Older nodes keep both without understanding them. Ballots are no
- * substitute, because reads and refused writes raise them too.
+ * Older nodes keep both without understanding them. Ballots are no substitute, because reads and refused writes raise
+ * them too.
  *
  * <p>Second, a backup copies the states of single replicas, so it may contain a write that no majority ever accepted.
  * That write may have lost against a <em>rival</em>, a concurrent write with a slightly earlier timestamp. So if the
@@ -55,6 +55,7 @@ public final class RestoredVersions {
                 && !isSuccessor
                 && !isRestored(current)
                 && HybridLogicalClock.millis(lead) <= HybridLogicalClock.MAX_DRIFT_MILLIS;
+        // A key that was never written has no version against which the backed-up one could have lost.
         return (lead > 0 || isRenewed) && (!mayHaveLost || current.dot().equals(Register.NEVER_WRITTEN));
     }
 
@@ -116,6 +117,8 @@ public final class RestoredVersions {
         }
         SortedMap<String, String> metadata = new TreeMap<>();
         metadata.put(WRITTEN, Long.toString(writtenTime(version)));
+        // A delete keeps its idempotency key, and a restored version its marker. The tombstone of an expired value gets
+        // no key, by which follows() recognises it.
         Bytes key = content.tombstone() || isRestored(version) ? content.idempotencyKey() : Bytes.EMPTY;
         return new Content(true, Bytes.EMPTY, "", metadata, key);
     }

@@ -175,6 +175,7 @@ final class Round extends Operation {
      * the Prepare, and {@code next()} raises it for each proposal that relies on these promises.
      */
     private void prepare(Majority majority, VersionSet own, EventContext event) {
+        // A ballot begins with the time of day, so that it lies above the partition's floor.
         long time = Math.max(
                 HybridLogicalClock.firstOf(event.now().wallMillis()),
                 highest.max(Register.of(own).promised()).time() + 1);
@@ -182,6 +183,7 @@ final class Round extends Operation {
         VersionSet promised = Register.promising(own, ballot);
         event.out().count(MetricEvent.STRONG_PREPARED);
         BucketProperties bucket = event.cluster().bucket(key.bucket());
+        // Tell the owners how recent our knowledge of the stream is. One that knows of a later history refuses.
         long streamTime = Math.max(UnsentChanges.historyOf(bucket), bucket.timeOf(BucketProperty.CHANGES));
         VoteRequest prepare =
                 new VoteRequest.Prepare(id, key, majority.ring(), ballot, StateDigest.of(promised), streamTime);
@@ -214,6 +216,8 @@ final class Round extends Operation {
                 acceptor::mint,
                 event.cluster().retryWindow(),
                 event.now().wallMillis());
+        // A command that came after the lease had ended may follow the beginning of a history that this node has
+        // missed. It waits for a further poll.
         while (outcomes.size() < Math.min(commands.size(), MAX_COMMANDS)
                 && !machine.isFull()
                 && commands.get(outcomes.size()).isCoveredByLease()) {

@@ -135,6 +135,7 @@ final class RoundTimers {
         return event.nanos() >= reportNanos;
     }
 
+    /** Reports come several times per replica timeout, so that one arrives before the sender gives up. */
     void scheduleReport(EventContext event) {
         reportNanos = event.nanosIn(replicaTimeoutMillis / 4);
     }

@@ -70,6 +70,9 @@ final class StrongCommand extends Operation {
      */
     private long reassureNanos = NEVER;
 
+    /**
+     * Whether a transaction's lock has held the command up. It only serves metrics and the explanation of a timeout.
+     */
     private boolean hasMetLock;
     /** Whether some owner may hold a state with this write, or may still propose one. */
     private boolean mayHaveActed;
@@ -93,7 +96,8 @@ final class StrongCommand extends Operation {
         this.dateMillis = dated == null ? event.now().wallMillis() : dateOf(dated, request.replyTarget(), event);
         this.waitsUntilNanos = event.nanosIn(waitMillis());
         // If the bucket's history is behind, the write may wait for it. That must end while the write is still fresh,
-        // because a busy key does not apply one that it may have forgotten.
+        // because a busy key does not apply one that it may have forgotten. A fifth of that time, and half of the time
+        // to the deadline, are left for the round.
         this.waitsForHistoryUntilNanos = Math.min(
                 event.nanosIn(event.cluster().retryWindow().freshMillis() * 4L / 5),
                 event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
@@ -116,6 +120,10 @@ final class StrongCommand extends Operation {
                 : command.dateMillis();
     }
 
+    /**
+     * The interval of retries and reports. It is well below the replica timeout, after which the sender would turn to
+     * another proposer.
+     */
     private long waitMillis() {
         return context.limits().replicaTimeoutMillis() / 4;
     }
@@ -247,7 +255,10 @@ final class StrongCommand extends Operation {
                 || (isUnderstood && waitedMillis >= context.limits().replicaTimeoutMillis());
     }
 
-    /** Whether the command has been proposed, and has a result that another proposer may not know. */
+    /**
+     * Whether the command has been proposed, and has a result that another proposer may not know. The key may store
+     * only a fingerprint of it, so the client would not get it from there.
+     */
     private boolean holdsResult() {
         return !answers.all().isEmpty() && request.returnsResult();
     }

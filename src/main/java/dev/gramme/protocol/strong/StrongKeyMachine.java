@@ -51,7 +51,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class StrongKeyMachine {
-    /** The dot in an outcome that can't name its version, as when a retry is answered after its write was replaced. */
+    /**
+     * The dot in an outcome that can't name its version, as when a retry is answered after its write was replaced. It
+     * has nothing to do with fences.
+     */
     public static final Dot OUTDATED = new Dot(1, 1);
 
     /** Bounds the CPU time of a round, and the size of its answers. */
@@ -102,7 +105,8 @@ public final class StrongKeyMachine {
         this.unsent = new UnsentChanges(latest, bucket);
         if (latest.register() != null && Register.hasPlainValue(latest)) {
             // The key's value was written by a node that took the bucket for a plain one, and this proposal adopts it.
-            // A history must show that write like any other, so record it as a change from no value.
+            // A history must show that write like any other, so record it as a change from no value. A state without a
+            // register comes from onLockedValue, and has nothing to adopt.
             Version unordered = current;
             current = versionOf(VersionSet.EMPTY);
             change(unordered, /* isExpiry= */ false);
@@ -124,7 +128,10 @@ public final class StrongKeyMachine {
                 Register.alone(value), bucket, coordinator, noVotes, () -> lock, RetryWindow.DEFAULT, beforeAnyExpiry);
     }
 
-    /** From now on an expired value is gone for all nodes, whatever their clocks say. A locked value stays. */
+    /**
+     * From now on an expired value is gone for all nodes, whatever their clocks say. A locked value stays, because its
+     * transaction has read it and may yet commit.
+     */
     private void deleteIfExpired() {
         if (lock == null && current.content().isExpired(wallMillis)) {
             long time = Math.max(HybridLogicalClock.firstOf(wallMillis), current.time() + 1);
@@ -138,9 +145,9 @@ public final class StrongKeyMachine {
             return new Version(Register.NEVER_WRITTEN, 0, Content.delete());
         }
 
-        VersionSet returnedValue = DocumentState.resolve(state, ConflictPolicy.STRONG);
+        VersionSet resolved = DocumentState.resolve(state, ConflictPolicy.STRONG);
         return Objects.requireNonNullElse(
-                returnedValue.latestValue(), returnedValue.siblings().getLast());
+                resolved.latestValue(), resolved.siblings().getLast());
     }
 
     /** Returns the state after all commands so far. */
@@ -225,6 +232,7 @@ public final class StrongKeyMachine {
      * outcome has the dot of the lock, and the current version as an encoded {@link LockedValue}.
      */
     private PutOutcome lock(Action.Lock asked, boolean showsValue) {
+        // The release that writes the value must not fail, so a key without room for further changes refuses the lock.
         if (lock == null && unsent.isFull(current)) {
             return PutOutcome.UNSENT_CHANGES_FULL;
         } else if (lock == null) {

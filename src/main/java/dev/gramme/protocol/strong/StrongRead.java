@@ -75,8 +75,11 @@ final class StrongRead extends Operation {
     /** When another owner was last asked. */
     private long askedNanos;
 
+    /** Whether an owner has reported another state, has abstained, or could not be reached. */
     private boolean hasDissent;
+    /** Whether this read has reported a silent owner as slow, which it does only once. */
     private boolean isOvertaken;
+
     private boolean over;
 
     private StrongRead(CommandRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
@@ -94,6 +97,7 @@ final class StrongRead extends Operation {
                 event.cluster(),
                 node -> context.hedging().isSlow(node, event.nanos()));
         ReplicaSelector.orderBySite(candidates, partition, event.cluster());
+        // During a ring change, the majority also needs owners that ordinary reads do not ask.
         for (NodeId owner : majority.owners()) {
             if (!candidates.contains(owner) && view.mayAnswer(owner)) {
                 candidates.add(owner);
@@ -118,6 +122,7 @@ final class StrongRead extends Operation {
         event.out().count(MetricEvent.GET_COORDINATED);
 
         CommandRequest request = CommandRequest.of(new ReplyTarget.Reader(requester), command, event);
+        // A read here needs this node's own state, so with a slow disk another owner answers sooner.
         boolean isSlowHere = context.hedging().isSlow(context.self(), event.nanos())
                 || context.ownDisk().isBypassed(command.key(), event.cluster());
         if (isSlowHere || !look(request, proposer, event, context)) {

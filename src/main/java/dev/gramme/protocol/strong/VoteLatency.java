@@ -8,6 +8,7 @@ import dev.gramme.protocol.core.EventContext;
  * If the disk has stalled, it stays silent, so that another owner takes over.
  */
 final class VoteLatency {
+    /** Caps a measurement, so that one stall does not lengthen the later waits by as much. */
     private static final long MAX_NANOS = 2_000 * EventContext.NANOS_PER_MILLI;
 
     private long previousNanos;
@@ -22,7 +23,10 @@ final class VoteLatency {
         return lastNanos;
     }
 
-    /** Whether votes still become durable at their recent pace. */
+    /**
+     * Whether votes still become durable at their recent pace. The disk counts as stalled if none has for twice as long
+     * as the last one took.
+     */
     boolean isAdvancing(long nowNanos) {
         return nowNanos < endedNanos + 2 * lastNanos;
     }

@@ -10,7 +10,8 @@ import java.util.List;
 /**
  * The latest writes that led to a state of a strong key. The key remembers their idempotency keys to recognize retries
  * ({@link RecentRequests}), and forgets the oldest ones to make room. During a restore, {@link RestoredVersions}
- * compares two of these lists to find out whether the version in the backup descends from the current one.
+ * compares two of these lists to find out whether the version in the backup descends from the current one. This is
+ * unrelated to a bucket's history, which is a change stream.
  *
  * @param writes those outside transactions, the oldest first
  * @param committedTime hybrid logical time of the last version that a transaction wrote; 0 if none is remembered

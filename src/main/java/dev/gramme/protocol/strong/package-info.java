@@ -32,12 +32,16 @@
  * names the proposer's actor, which changes whenever a node may have forgotten something, and so no step is taken
  * twice. A proposer whose disk is much slower than the others' resigns, and its commands go to the next owner.
  *
+ * <p>A node may forward a command as an <em>offer</em>, which has an end. The sender may then turn to another owner, so
+ * from that time on the receiver hands the command back rather than compete for the key.
+ *
  * <p>A read goes to any owner, which compares states without changing them. If a majority of the owners, including
  * itself, holds the same state, and has promised nothing higher, that is the answer. Otherwise the read goes to the
  * proposer, as a write that changes nothing. A listing compares a whole page of states in this way.
  *
  * <p>The state remembers its {@linkplain RecentRequests recent requests}, including those that it has refused. So a
- * request that two owners carry out, or that a client repeats, has one result.
+ * request that two owners carry out, or that a client repeats, has one result. The data that a request has returned,
+ * such as the old item of a DynamoDB write, is its <em>answer</em>.
  *
  * <p>A busy key remembers a request for 15 seconds, but deadlines are longer and processes pause. So a write carries
  * its date, and a proposer applies it only if the key can't have forgotten a duplicate since then.
@@ -67,7 +71,8 @@
  * <p>A member may not have heard that a bucket has become strong. The others refuse its plain writes, and one that it
  * stores alone is a {@linkplain dev.gramme.protocol.replica.UnorderedWrites unordered write}. A member may also have
  * missed the beginning of a <em>history</em>, the change stream with every write to a bucket. {@link HistoryLeases}
- * keep it from proposing writes that the stream would lack.
+ * keep it from proposing writes that the stream would lack. The first proposer that finds an unordered write
+ * <em>adopts</em> it: it proposes that value, so that the owners agree on it.
  *
  * <h2>Lost disks</h2>
  *

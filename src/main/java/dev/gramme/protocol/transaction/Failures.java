@@ -23,6 +23,7 @@ final class Failures {
                         Failure.UNAVAILABLE, ((PutOutcome.Indeterminate) cause).detail(), mayHaveActed);
     }
 
+    /** The client's deadline has passed. */
     static Transaction.Failed late(String detail, boolean mayHaveActed) {
         return new Transaction.Failed(Failure.UNAVAILABLE, detail, mayHaveActed);
     }

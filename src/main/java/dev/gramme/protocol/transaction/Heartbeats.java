@@ -35,7 +35,9 @@ final class Heartbeats {
     /** Extra time for a sender that the failure detector trusts. Taking over from a busy node only adds load. */
     private static final int BUSY_MILLIS = 4_500;
 
-    /** The last list from one node, with its boot id at that time. */
+    /**
+     * The last list from one node, with its boot id at that time. A node that has restarted since has lost that work.
+     */
     private record Heard(Map<Bytes, List<Attempt>> byTransaction, long lapseNanos, long bootId) {}
 
     private final NodeId self;
@@ -94,21 +96,21 @@ final class Heartbeats {
     }
 
     /** Whether some node, this one included, is at work on any attempt of the transaction. */
-    boolean coverStatusKey(Bytes transaction) {
-        return cover(transaction, attempt -> true);
+    boolean isStatusCovered(Bytes transaction) {
+        return isCovered(transaction, attempt -> true);
     }
 
     /** Whether some node, this one included, is at work on this lock's attempt, or is recovering its transaction. */
-    boolean cover(TransactionMessage.LockedKey locked) {
+    boolean isCovered(TransactionMessage.LockedKey locked) {
         KeyLock lock = locked.lock();
         return TransactionStatus.isAt(locked.key())
-                ? coverStatusKey(lock.transaction())
-                : cover(
+                ? isStatusCovered(lock.transaction())
+                : isCovered(
                         lock.transaction(),
                         attempt -> attempt.dot() == null || lock.attempt().equals(attempt.dot()));
     }
 
-    private boolean cover(Bytes transaction, Predicate<Attempt> counts) {
+    private boolean isCovered(Bytes transaction, Predicate<Attempt> counts) {
         for (Heartbeat heartbeat : own) {
             if (heartbeat.attempt.transaction().equals(transaction) && counts.test(heartbeat.attempt)) {
                 return true;

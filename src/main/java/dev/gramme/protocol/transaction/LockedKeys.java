@@ -119,8 +119,9 @@ final class LockedKeys {
     }
 
     /**
-     * Estimates the memory for the values, as far as the locks have shown them. The status has a copy of each new
-     * value.
+     * Estimates the memory for the values, as far as the locks have shown them. Each lock may bring a small value
+     * unasked. A new value may be as large as its command and the old value that it changes, and counts twice because
+     * the status has a copy.
      */
     long memoryBytes() {
         long written = inKeyOrder.stream()
@@ -129,8 +130,8 @@ final class LockedKeys {
                         ? InternalClient.sizeBytes(put.action()) + readBytes(operation)
                         : 0)
                 .sum();
-        long returnedValue = (long) inKeyOrder.size() * LockedValue.MAX_UNASKED_BYTES;
-        return Math.max(returnedValue, readBytes()) + 2 * Math.min(written, Transaction.MAX_BYTES);
+        long unaskedBytes = (long) inKeyOrder.size() * LockedValue.MAX_UNASKED_BYTES;
+        return Math.max(unaskedBytes, readBytes()) + 2 * Math.min(written, Transaction.MAX_BYTES);
     }
 
     /**

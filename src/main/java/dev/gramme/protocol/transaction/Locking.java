@@ -81,7 +81,8 @@ final class Locking {
     /** Asks for the next batch of locks, within the limits. An empty batch means that all keys are locked. */
     private void lock(List<Transaction.Operation> next) {
         // The answer to a lock normally has only the size of a large value. A node with an older version does not tell
-        // the size, so while there is one, ask for the values themselves.
+        // the size, so while there is one, ask for the values themselves. They then need their memory before the locks
+        // are sent.
         boolean asksForValues = !node.view().noneLacks(Formats.LOCKED_SIZES);
         if (keys.readBytes() > Transaction.MAX_BYTES) {
             listener.lockingFailed(Failures.tooLarge("reads"));
@@ -98,6 +99,7 @@ final class Locking {
     }
 
     private void sendLocks(List<Transaction.Operation> next, boolean asksForValues) {
+        // In a batch, a later key may be granted while an earlier one waits, which could deadlock.
         boolean mayWait = next.size() == 1;
         Action lock = new Action.Lock(keys.transaction().name(), attempt, mayWait);
         SortedMap<Key, PutOutcome> outcomes = new TreeMap<>();

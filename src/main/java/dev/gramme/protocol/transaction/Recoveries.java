@@ -62,7 +62,7 @@ final class Recoveries {
         if (isStatusKey || owners.isEmpty() || owners.contains(self)) {
             take(locked);
         }
-        if (!isStatusKey && !heartbeats.cover(locked)) {
+        if (!isStatusKey && !heartbeats.isCovered(locked)) {
             owners.stream().filter(owner -> !owner.equals(self)).forEach(owner -> pass(locked, owner));
         }
     }
@@ -77,8 +77,9 @@ final class Recoveries {
     /** Settles the lock when this node's turn comes, unless another node is at work on it. */
     void take(LockedKey locked) {
         Bytes name = locked.lock().transaction();
+        // A recovery that is over stays in the map until the next advance(), but would ignore this report.
         recoveries.computeIfPresent(name, (same, earlier) -> earlier.isOver() ? null : earlier);
-        if (!recoveries.containsKey(name) && (recoveries.size() >= MAX_TRANSACTIONS || heartbeats.cover(locked))) {
+        if (!recoveries.containsKey(name) && (recoveries.size() >= MAX_TRANSACTIONS || heartbeats.isCovered(locked))) {
             return;
         }
         long ownersBefore = ownersOfStatusKey(locked).stream()

@@ -99,7 +99,7 @@ final class Recovery {
      * @param turnMillis how long to leave the transaction to the owners of the status that come before this node
      */
     void report(LockedKey locked, long turnMillis) {
-        if (!heartbeats.cover(locked) || state == State.WORKING) {
+        if (!heartbeats.isCovered(locked) || state == State.WORKING) {
             // This is the first overdue lock. Wait for this node's turn, unless a longer backoff is running already.
             if (reported.isEmpty() && pauses.isDue(node.nanosIn(turnMillis))) {
                 pauses.pause(turnMillis, node.now().nanos());
@@ -113,15 +113,18 @@ final class Recovery {
         return state == State.OVER;
     }
 
-    /** Begins the next try, if it is due and no other node is at work. */
+    /**
+     * Begins the next try, if it is due and no other node is at work. The size of the status is unknown until it is
+     * read, so a try first reserves memory for the largest possible one.
+     */
     void advance() {
         if (state != State.WAITING) {
             return;
         }
-        reported.removeIf(heartbeats::cover);
+        reported.removeIf(heartbeats::isCovered);
         // Some releases have succeeded here, and another node has since taken over. It may fail too, so keep this
         // recovery and its progress while that node's heartbeats arrive.
-        if (!released.isEmpty() && heartbeats.coverStatusKey(name)) {
+        if (!released.isEmpty() && heartbeats.isStatusCovered(name)) {
             forgetNanos = node.nanosIn(FORGET_MILLIS);
         }
         if (node.hasPassed(forgetNanos)) {
@@ -157,6 +160,7 @@ final class Recovery {
                 && judged.stream().anyMatch(each -> each.lock().attempt().equals(stored.version()))) {
             steps.abort(statusKey, stored.version(), this::abortEnded);
         } else {
+            // The status is missing, has ended, or is open for another attempt. So the reported locks can't commit.
             dropLocks();
         }
         onMemoryFreed.run();

@@ -29,6 +29,7 @@ final class StoredOutcome {
     static void write(ByteWriter out, PutOutcome outcome) {
         switch (outcome) {
             case PutOutcome.Written written -> writeWritten(out.u8(WRITTEN), written);
+            // Some failures exist only within a node, and other releases would not know their ordinals.
             case PutOutcome.Failed failed ->
                 out.u8(FAILED).u8(failed.failure().reported().ordinal()).text(failed.detail());
             case PutOutcome.Indeterminate unknown ->
@@ -59,6 +60,7 @@ final class StoredOutcome {
         FieldCodec.writeNode(out, written.coordinator());
         out.count(written.acks()).count(written.hints()).count(written.siblings());
         out.int64(written.expiresMillis());
+        // The context's dots beyond its vector stand apart from it, as in the message from which this layout stems.
         ContextCodec.writeRanges(out, written.context());
         out.optional(written.returnedValue(), value -> StateCodec.writeContent(out, value));
     }

@@ -50,7 +50,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     /** An open status gets this much more time: its transaction may only be queued for a key, and blocks no other. */
     private static final int QUEUE_MILLIS = 3_000;
 
-    /** Further keys are found in the outbox later. */
+    /** Bounds the memory. Further keys are found by their notes later. */
     static final int MAX_WATCHED = 65_536;
 
     private static final int REPORT_AGAIN_MILLIS = 1_000;
@@ -59,7 +59,10 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     /** The content of every note. Only its key matters. */
     private static final VersionSet NOTE = Register.alone(new Version(Register.NEVER_WRITTEN, 0, Content.delete()));
 
-    /** A state is read again no faster than this. In between, the sweep reports the lock that it has last seen. */
+    /**
+     * An overdue key is reported every second, but its state may have megabytes. So it is read again no faster than
+     * this. In between, the sweep reports the lock that it has last seen.
+     */
     private static final int REREAD_BYTES_PER_MILLI = 32;
 
     private static final class Watched {
@@ -106,14 +109,17 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
                 : new KeyLock(key.name(), status.dot(), status.dot());
     }
 
-    /** Whether this is the status of a transaction that is decided, and may not have written all its keys yet. */
+    /**
+     * Whether this is the status of a transaction that is decided, and may not have written all its keys yet. A backup
+     * must not take its snapshot then, or it could have only a part of the writes.
+     */
     public static boolean isDecision(Key key, VersionSet state) {
         return TransactionStatus.isAt(key)
                 && state.latestValue() instanceof Version status
                 && TransactionStatus.stateOf(status.content()) == TransactionStatus.State.DECIDED;
     }
 
-    /** Whether one of the watched keys is such a status, or has not been read yet. */
+    /** Whether one of the watched keys is such a status, or may be one because it has not been read yet. */
     public boolean mayKnowDecision() {
         return watched.values().stream().anyMatch(each -> each.isDecision || each.lock == null);
     }

@@ -86,6 +86,7 @@ final class TransactionClient {
      * @param requestTime the timestamp of the command, by the hybrid logical clock; 0 for now
      */
     void send(Key key, Action action, Preconditions preconditions, long requestTime, Consumer<PutOutcome> then) {
+        // The content has its expiry already, if any. A bucket's time to live must not add one.
         RequestOptions options = options().withTtlSeconds(TimeToLive.UNLIMITED);
         PutCommand command = new PutCommand(key, CausalContext.EMPTY, 0, action, options, requestTime, preconditions);
         client.put(command, RETRIES, node.now(), (outcome, now) -> then.accept(outcome));

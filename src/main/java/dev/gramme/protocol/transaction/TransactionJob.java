@@ -131,7 +131,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     @Override
     public void start() {
         enter(JobState.OPENING);
-        if (heartbeats.coverStatusKey(transaction.name())) {
+        if (heartbeats.isStatusCovered(transaction.name())) {
             enter(JobState.AWAITING_EARLIER);
             untilDeadline.after(POLL_MILLIS, this::pollEarlier);
         } else {
@@ -150,8 +150,9 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     }
 
     /**
-     * Goes on to lock the keys if this job has created the status. If there was a status already, or the dot {@code
-     * OUTDATED} says that this job's status has been replaced since, it looks at what is there.
+     * Goes on to lock the keys if this job has created the status. Otherwise it reads the status. Either one existed
+     * already, or the write was repeated after another node had replaced this job's status. Such a write succeeds, but
+     * has a placeholder as its dot ({@link StrongKeyMachine#OUTDATED}), which can't name an attempt.
      */
     private void opened(PutOutcome outcome) {
         if (outcome instanceof PutOutcome.Written written && !written.dot().equals(StrongKeyMachine.OUTDATED)) {
@@ -170,7 +171,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
 
     /** Reads the status of an earlier request with the same name, once no node is working on it. */
     private void pollEarlier() {
-        if (heartbeats.coverStatusKey(transaction.name())) {
+        if (heartbeats.isStatusCovered(transaction.name())) {
             pollEarlierLater();
         } else {
             untilDeadline.read(statusKey, this::foundEarlier, this::leaveToOwners);
@@ -179,7 +180,8 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
 
     private void pollEarlierLater() {
         if (isLate()) {
-            endWith(Failures.late("an earlier request with this idempotency key is still running", true));
+            endWith(Failures.late(
+                    "an earlier request with this idempotency key is still running", /* mayHaveActed= */ true));
         } else {
             untilDeadline.after(POLL_MILLIS, this::pollEarlier);
         }
@@ -193,11 +195,11 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
             endWith(new Transaction.Failed(
                     Failure.IDEMPOTENCY_KEY_REUSED,
                     "the idempotency key was already used for a different transaction",
-                    false));
+                    /* mayHaveActed= */ false));
         } else if (stored.status().state() == TransactionStatus.State.ENDED) {
             endWith(new Transaction.Decided(stored.status().outcomes(), /* isRepeated= */ true));
         } else if (stored.status().state() == TransactionStatus.State.OPEN
-                || heartbeats.coverStatusKey(transaction.name())) {
+                || heartbeats.isStatusCovered(transaction.name())) {
             pollEarlierLater();
         } else {
             // The earlier request has committed, and no node is writing its values. Finish it here.
@@ -210,6 +212,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     @Override
     public void allLocked() {
         enter(JobState.READING);
+        // The job holds all its locks while it waits for memory, so it waits only briefly, and keeps time to commit.
         locking.readLargeValues(node.nanosIn(Math.min(leftMillis() / 2, Sweep.TIMEOUT_MILLIS)));
     }
 
@@ -243,8 +246,10 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
                     result.outcomes());
         } else if (TransactionClient.isRefused(outcome, Failure.CONDITION_FAILED)) {
             // The status is no longer the open one. Either a recovery has aborted the attempt, or an earlier duplicate
-            // of this very write has succeeded and the key has forgotten it. Only the status can tell which.
-            beyondDeadline.read(statusKey, stored -> foundAfterRefusal(stored, result.outcomes()), this::leaveToOwners);
+            // of this very write has succeeded, and is no longer among the status key's recent requests. Only the
+            // status can tell which.
+            beyondDeadline.read(
+                    statusKey, stored -> foundAfterConflict(stored, result.outcomes()), this::leaveToOwners);
         } else {
             // The commit has no definite outcome, and may still take effect. Dropping the locks now would lose its
             // writes, so they stay for the recovery.
@@ -253,10 +258,10 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     }
 
     /**
-     * The commit was refused. If the status has this attempt's decision all the same, the job goes on. Otherwise a
-     * recovery has aborted the attempt, and the job begins again with new locks.
+     * The commit's condition has failed. If the status has this attempt's decision all the same, the job goes on.
+     * Otherwise a recovery has aborted the attempt, and the job begins again with new locks.
      */
-    private void foundAfterRefusal(TransactionStatus.@Nullable Stored stored, List<PutOutcome> outcomes) {
+    private void foundAfterConflict(TransactionStatus.@Nullable Stored stored, List<PutOutcome> outcomes) {
         if (stored != null && stored.status().attempt().equals(attempt)) {
             finish(stored, outcomes);
         } else {

@@ -17,10 +17,14 @@ import java.util.Set;
  * load. The others wait here, where they cost nothing, and are refused if too little time would be left for them.
  *
  * <p>A transaction starts when it is among the first {@value #MAX_RUNNING_PER_KEY} in line for each of its keys, when
- * there are free <em>slots</em>, which measure the work in progress, and when it gets memory for its values.
+ * it gets memory for its values, and when at least one <em>slot</em> is free. Slots measure the work in progress, and
+ * the last transaction to start may overdraw them.
  */
 final class TransactionQueue {
-    /** A transaction takes a slot for each key and two for its status, but at most a third of this number. */
+    /**
+     * A transaction takes a slot for each key and two for its status, but at most a third of this number, so that a
+     * large one leaves room for others.
+     */
     static final int SLOTS = 192;
 
     /** More would only wait for the key's lock, in slots that transactions on other keys could use. */
@@ -78,7 +82,10 @@ final class TransactionQueue {
     private final Transactions.Node node;
     private final Map<Entry, Ticket> tickets = new LinkedHashMap<>();
 
-    /** The running and waiting transactions of each key, the oldest first. Used only for lookups. */
+    /**
+     * The running and waiting transactions of each key, the oldest first. The map is never iterated, so its order does
+     * not matter.
+     */
     private final Map<Key, List<Ticket>> lines = new HashMap<>();
 
     /** Those that wait only for slots or memory. */
@@ -99,6 +106,8 @@ final class TransactionQueue {
     void add(Entry entry, Transaction transaction) {
         Ticket ticket = new Ticket(entry, transaction, node.now().nanos());
         long expectedWaitNanos = usedSlots < slots() ? 0 : averageNanos * readySlots / slots();
+        // A quarter of the timeout is all that hasWaitedTooLong() is sure to allow. Rather than let a transaction wait
+        // longer, perhaps in vain, tell its client at once.
         if (expectedWaitNanos > ticket.timeoutNanos / 4) {
             entry.refuse("this node gets more transactions than it can run: try again later");
             return;
@@ -190,12 +199,12 @@ final class TransactionQueue {
         readySlots -= ready.remove(ticket) ? ticket.slots : 0;
         for (Key key : ticket.keys) {
             List<Ticket> line = Objects.requireNonNull(lines.get(key));
-            int place = line.indexOf(ticket);
-            line.remove(place);
+            int index = line.indexOf(ticket);
+            line.remove(index);
             if (line.isEmpty()) {
                 lines.remove(key);
-            } else if (place < MAX_RUNNING_PER_KEY && line.size() >= MAX_RUNNING_PER_KEY) {
-                // This ticket has just moved up among those that may run on the key.
+            } else if (index < MAX_RUNNING_PER_KEY && line.size() >= MAX_RUNNING_PER_KEY) {
+                // One of those that may run on the key has left, so the first one behind them moves up.
                 Ticket next = line.get(MAX_RUNNING_PER_KEY - 1);
                 next.busyKeys--;
                 noteIfReady(next);

@@ -70,7 +70,8 @@ public record TransactionStatus(
     }
 
     /**
-     * Returns the status to commit, with large outcomes shortened. If there is nothing to write, it is ended at once.
+     * Returns the status to commit, with large outcomes shortened. If there is nothing to write, it is ended at once,
+     * because a recovery would have nothing to finish but locks to drop.
      */
     static TransactionStatus decided(Bytes digest, Dot attempt, List<PutOutcome> outcomes, List<Release> releases) {
         List<PutOutcome> remembered = new ArrayList<>();
@@ -116,6 +117,7 @@ public record TransactionStatus(
             CommandCodec.writeDot(FieldCodec.writeKey(out, release.key), release.action.lock());
             out.optional(release.action.content(), content -> StateCodec.writeContent(out, content));
         }
+        // Only an ended status may expire: any other still decides what happens to its locks. 0 means never.
         return Content.value(out.toBytes(), "")
                 .withExpiry(state == State.ENDED ? Math.max(1, wallMillis + rememberedMillis) : 0);
     }

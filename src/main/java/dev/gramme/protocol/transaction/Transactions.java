@@ -223,7 +223,7 @@ public final class Transactions {
         }
     }
 
-    /** Ends a {@link #hold} early. */
+    /** Ends a {@link #hold} early. A late call for an earlier snapshot must not end the hold of the present one. */
     public void lift(long id) {
         if (id == lastHold) {
             queue.holdUntil(Long.MIN_VALUE);

@@ -9,15 +9,17 @@
  * <p>The node that was asked coordinates ({@code TransactionJob}), once its {@link TransactionQueue} admits it:
  *
  * <ol>
- *   <li><b>Open.</b> It creates the transaction's <em>status</em>, a key of a hidden bucket. The dot of that version
- *       names the <em>attempt</em>. If the status exists, an earlier request had the same idempotency key, and the node
- *       answers with its outcome.
+ *   <li><b>Open.</b> It creates the transaction's <em>status</em>, a key of a hidden bucket. That key is the
+ *       transaction's <em>name</em>, a hash of the client and its idempotency key. The dot of the new status names the
+ *       <em>attempt</em>. If the status exists, an earlier request had the same idempotency key, and the node answers
+ *       with its outcome.
  *   <li><b>Lock.</b> It locks the keys, and gets their values. It waits for a key only while it holds no later one in
  *       the order of keys, so transactions do not deadlock. A lock shows only the size of a large value, which is
  *       read when all keys are locked and memory is reserved.
  *   <li><b>Decide.</b> It computes the outcome, and replaces the status by it if the status is still that of its
- *       attempt. This write is the commit. Read-only and refused transactions write a decision too: nothing else shows
- *       that they held all their locks at one moment.
+ *       attempt. This write is the commit. Read-only transactions write a decision too, and so do those that are
+ *       <em>refused</em> because an operation has failed: nothing else shows that they held all their locks at one
+ *       moment.
  *   <li><b>Release.</b> It drops each lock, and writes the new value under the lock's dot.
  *   <li><b>End.</b> It answers, and replaces the status by one without the new values. Only such a status expires.
  * </ol>
