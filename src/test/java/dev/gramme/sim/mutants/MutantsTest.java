@@ -24,6 +24,12 @@ class MutantsTest {
      * there to save time. A change of the simulator may outdate them, and the search then goes on from there.
      */
     private static final Map<Mutant, Long> LIKELY_SEEDS = Map.ofEntries(
+            Map.entry(Mutant.FORGETS_WHAT_DELETES_HAVE_SEEN, 2L),
+            Map.entry(Mutant.ACKNOWLEDGES_DELTAS_WITHOUT_BASE, 4L),
+            Map.entry(Mutant.REFUSES_UNEXPIRED_DOCUMENTS, 2L),
+            Map.entry(Mutant.DROPS_UNKNOWN_CONTEXTS, 2L),
+            Map.entry(Mutant.RECOGNISES_ONLY_OWN_WRITES, 2L),
+            Map.entry(Mutant.PROMISES_DESPITE_HINTS, 2L),
             Map.entry(Mutant.DROPS_EQUAL_NOTICES, 2L),
             Map.entry(Mutant.TAKES_LATE_WRITES_FOR_FRESH, 2L),
             Map.entry(Mutant.DROPS_GETS_AFTER_PAUSE, 2L),
@@ -82,7 +88,7 @@ class MutantsTest {
             Map.entry(Mutant.LETS_INCOMPLETE_OWNERS_VOTE, 17L),
             Map.entry(Mutant.READS_WITHOUT_DECIDING, 10L),
             Map.entry(Mutant.COMMITS_WITHOUT_CONDITION, 2L),
-            Map.entry(Mutant.IGNORES_CONTRADICTIONS, 97L),
+            Map.entry(Mutant.IGNORES_CONTRADICTIONS, 105L),
             Map.entry(Mutant.NEVER_CHECKS_ENTRIES, 13L),
             Map.entry(Mutant.OVERWRITES_INSTEAD_OF_MERGING, 22L),
             Map.entry(Mutant.USES_NO_FALLBACKS, 9L),
