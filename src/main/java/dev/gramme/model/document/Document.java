@@ -5,7 +5,6 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.RetryWindow;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -99,9 +98,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             // The write may have removed a forgotten copy that its client had not read. That must be undone too.
             merged = new UninformedWrite(merged, write.uninformedOf(late.completing(write.read())), duplicates)
                     .settled();
+            // Settling can bring back duplicates, which the next write's client would seem to have read.
+            merged = merged.withoutDuplicates(late.others(repeated));
         }
-        // Settling writes parts again and can bring back duplicates, so join them once more.
-        return late.joined(merged.withoutDuplicates(late.others(repeated)));
+        return late.joined(merged);
     }
 
     /**
@@ -142,9 +142,15 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     private List<RecentChanges.Group> unsettledIn(RecentChanges log, Document other) {
         List<RecentChanges.Group> unsettled = new ArrayList<>(0);
         List<Dot> changing = new ArrayList<>(0);
+        // A forgotten write has replaced the parts of those that its client had read. Settling one of these without its
+        // parts would remove every field.
+        CausalContext replaced = log.groups().stream()
+                .filter(write -> write.isUninformed() && log.isForgotten(write))
+                .map(RecentChanges.Group::read)
+                .reduce(log.forgotten(), CausalContext::join);
         for (RecentChanges.Group write : log.groups()) {
             if (write.isUninformed()
-                    && !log.isForgotten(write)
+                    && !replaced.covers(write.dot(0))
                     && (!hasSettled(write)
                             || !other.hasSettled(write)
                             || changing.stream().anyMatch(write.read()::covers))) {
@@ -258,7 +264,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
                 : new Document(
                         context,
                         new RepeatedParts(repeated, changes.uninformed()).joined(parts),
-                        countedOnce(repeated, context, List.of()),
+                        countedOnce(repeated, context, Map.of()),
                         changes);
     }
 
@@ -267,15 +273,17 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      * the first attempt counts. But a change may have replaced or removed the number after seeing only another attempt.
      * Counting the first would bring the amount back, so the attempt that was reset is the one that counts.
      *
-     * @param replaced what uninformed writes had reset when the client read them; settling may have undone that since
+     * @param unsettled what uninformed writes had reset when the client read them; settling may have changed that since
      */
-    private List<Tally> countedOnce(List<List<Dot>> repeated, CausalContext seen, Collection<CausalContext> replaced) {
+    private List<Tally> countedOnce(List<List<Dot>> repeated, CausalContext seen, Map<Dot, CausalContext> unsettled) {
         List<Tally> corrected = new ArrayList<>(tallies);
         for (List<Dot> dots : repeated) {
             List<Dot> known = dots.stream().filter(seen::covers).toList();
             Dot counted = known.stream()
-                    .filter(dot -> tallies.stream().anyMatch(tally -> tally.isResetIn(seen, dot))
-                            || replaced.stream().anyMatch(read -> read.covers(dot)))
+                    .filter(dot -> tallies.stream()
+                                    .anyMatch(tally -> tally.withoutResets(reset -> unsettled.containsKey(reset.by()))
+                                            .isResetIn(seen, dot))
+                            || unsettled.values().stream().anyMatch(read -> read.covers(dot)))
                     .min(Tally.countedFirst(tallies))
                     .orElse(known.isEmpty() ? dots.getFirst() : known.getFirst());
             corrected.replaceAll(tally -> countedOnce(tally, dots, counted));
@@ -313,13 +321,19 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             RecentChanges.Group keys,
             ResentChanges resent,
             RetryWindow window,
-            long wallMillis) {
+            long wallMillis,
+            boolean hasOlderMembers) {
         boolean isWhole = changed.getFirst().change().isWhole();
         // A PUT or DELETE replaces only what its client has read. A patch applies to all that this node has.
         CausalContext read = isWhole ? seen : context;
         // If this node lacks some of what the client has read, it can't tell which fields were edited. It then rewrites
         // all of them, and a later merge corrects that (UninformedWrite).
-        boolean isInformed = knows(read);
+        // Version 0.8 also counts what the clients of other uninformed writes had read. It merges a write wrongly that
+        // is
+        // marked as uninformed in spite of that, and brings removed parts back. So follow its rule while it is a
+        // member.
+        boolean isInformed = knows(read)
+                || (hasOlderMembers && context.join(changes.readBefore(read)).covers(read));
         RecentChanges recent =
                 changes.with(isInformed ? keys : keys.uninformedOf(read), window, wallMillis, this::isRewrittenBy);
         CausalContext known = context.withUpTo(changed.getLast().stamp().dot()).join(recent.forgotten());
@@ -366,7 +380,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     private ReadDocument readBy(CausalContext seen, List<List<Dot>> repeated) {
         CausalContext all = seen.join(changes.readBefore(seen));
         Map<Dot, CausalContext> unsettled = changes.unsettledIn(seen);
-        return new ReadDocument(parts, seen, all, unsettled, countedOnce(repeated, seen, unsettled.values()), Set.of());
+        Map<Dot, CausalContext> partlySettled = unsettled.isEmpty() ? Map.of() : changes.partlySettledIn(seen);
+        List<Tally> counted = countedOnce(repeated, seen, unsettled);
+        return new ReadDocument(parts, seen, all, unsettled, partlySettled, counted, Set.of());
     }
 
     /**
@@ -404,7 +420,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     /** Returns the document as a client reads it that has seen all its changes. */
     ReadDocument asItIs() {
-        return new ReadDocument(parts, context, context, Map.of(), tallies, Set.of());
+        return new ReadDocument(parts, context, context, Map.of(), Map.of(), tallies, Set.of());
     }
 
     /** Returns the document after everything in it was removed, because it has expired. */

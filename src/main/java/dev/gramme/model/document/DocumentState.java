@@ -259,18 +259,30 @@ public final class DocumentState {
      * @param asked with dots of the same actor
      * @param seen what the client has read; it matters only if a single change replaces the whole document
      * @param time of all the changes
+     * @param hasOlderMembers whether a member may run 0.8 or older, and so may have to merge the result
      * @throws RefusedChangeException if the document does not allow one of the changes
      */
-    public DocumentState with(List<Asked> asked, CausalContext seen, long time, RetryWindow window, long wallMillis) {
+    public DocumentState with(
+            List<Asked> asked,
+            CausalContext seen,
+            long time,
+            RetryWindow window,
+            long wallMillis,
+            boolean hasOlderMembers) {
         List<Version> ended = Expiry.ended(state, wallMillis);
         DocumentState left = ended.isEmpty()
                 ? this
                 : of(state, ended, new Stamp(asked.getFirst().dot(), time));
-        return left.changedBy(asked, seen, time, window, wallMillis);
+        return left.changedBy(asked, seen, time, window, wallMillis, hasOlderMembers);
     }
 
     private DocumentState changedBy(
-            List<Asked> asked, CausalContext seen, long time, RetryWindow window, long wallMillis) {
+            List<Asked> asked,
+            CausalContext seen,
+            long time,
+            RetryWindow window,
+            long wallMillis,
+            boolean hasOlderMembers) {
         Action first = asked.getFirst().action();
         long expires = expiryBefore(first, seen);
         boolean isExpired = expires != 0 && expires <= wallMillis;
@@ -294,7 +306,15 @@ public final class DocumentState {
         }
         DocumentLimits.checkContext(change, seen, state.context());
         Encoded after = DocumentLimits.withShortHistory(
-                before.with(changes, seen, group(asked, time), ResentChanges.of(state), window, wallMillis), encoded);
+                before.with(
+                        changes,
+                        seen,
+                        group(asked, time),
+                        ResentChanges.of(state),
+                        window,
+                        wallMillis,
+                        hasOlderMembers),
+                encoded);
         if (!changes.stream().allMatch(one -> one.change().onlyRemoves())) {
             DocumentLimits.check(after);
         }

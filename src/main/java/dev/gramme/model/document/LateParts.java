@@ -116,11 +116,17 @@ final class LateParts {
         return source.parts
                         .rivalsOf(part.leaf())
                         .anyMatch(shown ->
-                                shown.isLive() && !staying.contains(shown.leaf()) && mayHaveReplaced(part, shown))
+                                isKept(shown) && !staying.contains(shown.leaf()) && mayHaveReplaced(part, shown))
                 || merged.tallies.at(part.leaf().path()).stream()
                         .anyMatch(tally -> source.tallies.at(tally.path()).stream()
                                 .anyMatch(shown -> tally.hasResetSomeOf(
                                         shown, part.written().dot())));
+    }
+
+    /** Whether the part is live, or was removed only by uninformed writes whose clients had kept it. */
+    private boolean isKept(Part part) {
+        return !part.isRemovedBy(part.written())
+                && part.removals().stream().allMatch(removal -> wasOnlyRewritten(part, removal.by()));
     }
 
     /**

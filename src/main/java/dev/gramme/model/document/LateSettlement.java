@@ -168,8 +168,13 @@ final class LateSettlement {
         Map<Part.Id, Part> parts = new LinkedHashMap<>();
         merged.parts().forEach(part -> parts.put(part.id(), part));
         Places shown = Places.of(shown(merged).toList());
-        List<Part> lostOfOne = lost(one, parts, shown, log);
-        List<Part> lostOfOther = lost(other, parts, shown, log);
+        // The merge may have dropped a rewritten part, because a forgotten write's client had read it.
+        Set<Part.Id> written = Stream.of(merged, one, other)
+                .flatMap(document -> document.parts().stream())
+                .map(Part::id)
+                .collect(Collectors.toSet());
+        List<Part> lostOfOne = lost(one, parts, written, shown, log);
+        List<Part> lostOfOther = lost(other, parts, written, shown, log);
         ByPath<Tally> tallies = ByPath.ofTallies(merged.tallies());
         for (Part part : Stream.concat(
                         olderParts(lostOfOne, lostOfOther, reads, merged),
@@ -195,7 +200,8 @@ final class LateSettlement {
      * not count if it is by an uninformed write that has written the same leaf again, or that is forgotten, so that
      * nobody can tell.
      */
-    private static List<Part> lost(Document source, Map<Part.Id, Part> merged, Places shown, RecentChanges log) {
+    private static List<Part> lost(
+            Document source, Map<Part.Id, Part> merged, Set<Part.Id> written, Places shown, RecentChanges log) {
         Set<Dot> uninformed = log.uninformed();
         return shown(source)
                 .filter(part -> shown.rivalsOf(part.leaf()).allMatch(rival -> isEmptiedSetOf(part, rival.leaf())))
@@ -203,7 +209,7 @@ final class LateSettlement {
                         .map(removal -> removal.by().dot())
                         .allMatch(by -> uninformed.contains(by)
                                 && (log.forgotten().covers(by)
-                                        || merged.containsKey(
+                                        || written.contains(
                                                 new Part.Id(part.leaf().trace(), by)))))
                 .toList();
     }

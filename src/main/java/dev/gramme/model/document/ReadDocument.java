@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  *     read
  * @param unsettled the uninformed writes whose first result the client has read, each with what it had replaced then.
  *     The client has seen the fields that these writes rewrote
+ * @param partlySettled the same for settled writes whose own clients had read an unsettled one
  * @param tallies of the document, as the client has read them
  * @param ignored parts that count as not read, so that the write leaves them alone: the appended elements that the
  *     client has kept ({@link WrittenLists})
@@ -36,11 +37,12 @@ record ReadDocument(
         CausalContext direct,
         CausalContext seen,
         Map<Dot, CausalContext> unsettled,
+        Map<Dot, CausalContext> partlySettled,
         List<Tally> tallies,
         Set<Part.Id> ignored) {
     /** Returns the document as if the client had not seen these parts. */
     ReadDocument ignoring(Set<Part.Id> some) {
-        return new ReadDocument(allParts, direct, seen, unsettled, tallies, some);
+        return new ReadDocument(allParts, direct, seen, unsettled, partlySettled, tallies, some);
     }
 
     /** Returns the parts that the client has read, in their order. */
@@ -65,28 +67,32 @@ record ReadDocument(
     }
 
     /**
-     * Whether the client read an uninformed write before it was settled, and the removal came only with the settlement.
-     * The write has then withdrawn its own part, or removed one that it had not replaced at first. The client's context
-     * covers the write, but the client still saw the part.
+     * Whether the client read an uninformed write before it was fully settled, and the removal came only with the
+     * settlement. The write has then withdrawn its own part, or removed one that it had not replaced at first. The
+     * client's context covers the write, but the client still saw the part.
      */
     private boolean cameLater(Removal removal, Part part) {
-        CausalContext replaced = unsettled.get(removal.by().dot());
+        Dot by = removal.by().dot();
+        if (removal.by().equals(part.written())) {
+            return unsettled.containsKey(by);
+        }
+        CausalContext replaced = unsettled.getOrDefault(by, partlySettled.get(by));
         return replaced != null
-                && (removal.by().equals(part.written())
-                        || !replaced.covers(removal.written())
-                                && direct.covers(part.written().dot()));
+                && !replaced.covers(removal.written())
+                && direct.covers(part.written().dot());
     }
 
     /**
      * Whether the removal hit an unsettled write's copy of the part, and reached the part only when that write was
-     * settled. Until then the client saw the part, because its node did not know that the write replaces it.
+     * settled. Until then the client saw the part, because its node did not know that the write replaces it. That
+     * does not apply to a part of the write itself or of its retry, which has the same read.
      */
     private boolean wasPassedOnLater(Removal removal, Part part) {
         Dot written = part.written().dot();
         return unsettled.get(removal.written()) instanceof CausalContext replaced
                 && direct.covers(written)
                 && !replaced.covers(written)
-                && !unsettled.containsKey(written);
+                && !replaced.equals(unsettled.get(written));
     }
 
     /** Whether an unsettled write had replaced the part, so that the client saw that write's value, or none. */
@@ -137,7 +143,7 @@ record ReadDocument(
             // If the client has read an unsettled write, its node lacked some of `seen`, and showed the rewritten
             // number in place of those increments. So only the increments in the client's own context count.
             BigDecimal amount = tally.withoutResets(reset -> wasPassedOnLater(reset, tally, duplicates))
-                    .amountReadIn(unsettled.isEmpty() ? seen : direct, unsettled);
+                    .amountReadIn(unsettled.isEmpty() ? seen : direct, unsettledFor(tally));
             if (amount != null) {
                 sums.merge(tally.path(), amount, BigDecimal::add);
             }
@@ -149,6 +155,17 @@ record ReadDocument(
             values.put(path, Numbers.text(number.add(sum)));
         });
         return values;
+    }
+
+    /** Adds the partly settled writes that have reset this tally, because they had reset less of it at the time. */
+    private Map<Dot, CausalContext> unsettledFor(Tally tally) {
+        if (partlySettled.isEmpty()) {
+            return unsettled;
+        }
+        Map<Dot, CausalContext> writes = new HashMap<>(partlySettled);
+        writes.keySet().retainAll(tally.resets().stream().map(Tally.Reset::by).toList());
+        writes.putAll(unsettled);
+        return writes;
     }
 
     /**

@@ -288,16 +288,28 @@ record RecentChanges(ChangeGroups groups, CausalContext forgotten, long droppedT
      * directly, or through another uninformed write that {@code seen} covers.
      */
     Map<Dot, CausalContext> unsettledIn(CausalContext seen) {
-        Map<Dot, CausalContext> unsettled = new HashMap<>();
+        return replacedIn(seen, group -> !seen.covers(group.read));
+    }
+
+    /**
+     * Like {@link #unsettledIn}, for the writes that were settled, but whose clients had read an unsettled one.
+     * Such a write removes more once the missing link of the chain arrives.
+     */
+    Map<Dot, CausalContext> partlySettledIn(CausalContext seen) {
+        return replacedIn(seen, group -> seen.covers(group.read) && !seen.covers(readBefore(group.read)));
+    }
+
+    private Map<Dot, CausalContext> replacedIn(CausalContext seen, Predicate<Group> among) {
+        Map<Dot, CausalContext> replaced = new HashMap<>();
         for (Group group : groups) {
-            if (group.isUninformed() && !isForgotten(group) && seen.covers(group.dot(0)) && !seen.covers(group.read)) {
+            if (group.isUninformed() && !isForgotten(group) && seen.covers(group.dot(0)) && among.test(group)) {
                 List<Group> known = groups.stream()
                         .filter(other -> seen.covers(other.dot(0)))
                         .toList();
-                unsettled.put(group.dot(0), group.read.join(readBefore(group.read, known)));
+                replaced.put(group.dot(0), group.read.join(readBefore(group.read, known)));
             }
         }
-        return unsettled;
+        return replaced;
     }
 
     private int groupsToKeep(Group added, RetryWindow window, long wallMillis) {

@@ -237,5 +237,8 @@ public final class Formats {
     /** The messages that try a link, and the checksum in the first frame of a connection. */
     public static final int LINK_PROBES = 19;
 
+    /** No new message: such members can settle a document's PUT whose node knew its read only through another PUT. */
+    public static final int CHAINED_PUTS = 19;
+
     private Formats() {}
 }

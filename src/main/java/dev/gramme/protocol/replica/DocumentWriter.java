@@ -17,6 +17,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.report.MetricEvent;
 import java.util.ArrayList;
@@ -100,8 +101,9 @@ final class DocumentWriter {
                 .mapToLong(command -> minter.time(command, before, event))
                 .max()
                 .getAsLong();
+        boolean hasOlderMembers = !event.cluster().view().allSupport(Formats.CHAINED_PUTS);
         DocumentState changed =
-                document.with(minted, seen, time, event.cluster().retryWindow(), expiredMillis);
+                document.with(minted, seen, time, event.cluster().retryWindow(), expiredMillis, hasOlderMembers);
         Content content = changed.content();
         Version version = new Version(dot, time, content);
         CausalContext replaced = document.replacedBy(fresh.getFirst().action(), seen, expiredMillis);

@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DocumentTest {
     private final TestReplica.Time time = new TestReplica.Time();
@@ -28,6 +30,18 @@ class DocumentTest {
                 {"add":{"/items":["tea"]},"increment":{"/visits":1},"set":{"/name":"Ann"}}""");
         assertThat(one.read()).isEqualTo("""
                 {"items":["tea"],"name":"Ann","visits":1}""");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 2"})
+    void beside_older_members_a_node_knows_a_read_through_another_put(boolean hasOlderMembers, int uninformed) {
+        two.hasOlderMembers = hasOlderMembers;
+        one.put("{\"saves\":1}", CausalContext.EMPTY);
+        two.put("{\"saves\":2}", one.context());
+
+        two.put("{\"saves\":3}", two.answeredContext);
+
+        assertThat(DocumentLog.of(two.state.siblings().getFirst()).uninformed()).hasSize(uninformed);
     }
 
     @Test

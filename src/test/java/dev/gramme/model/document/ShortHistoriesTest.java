@@ -81,6 +81,23 @@ class ShortHistoriesTest {
                 "ADD@1 EDIT_ACROSS@0<1 RETRY@2 RECEIVE@1<0 RECEIVE@1<2 FORGET@0 EDIT_ACROSS@1<0 EDIT_ACROSS@0<1",
                 "EDIT_ACROSS@1<2 SAVE_AGAIN@0 ADD@2 EDIT@2 RECEIVE@1<0 RETRY@1 RECEIVE@2<1 ADD@2 FORGET@0"
                         + " EDIT_ACROSS@0<1",
+                // A client has read a settled write, and what it removes only when the rest of its chain arrives.
+                "EDIT@0 EDIT_ACROSS@1<0 EDIT_ACROSS@2<1 EDIT_ACROSS@0<2 SAVE_AGAIN@2 RECEIVE@0<2 EDIT_ACROSS@2<0",
+                "ADD@0 EDIT_ACROSS@1<0 EDIT_ACROSS@2<1 EDIT_ACROSS@0<2 SAVE_AGAIN@2 RECEIVE@0<2 EDIT_ACROSS@2<0",
+                // The removal of one unsettled write's part is passed on to that of another.
+                "EDIT@1 EDIT_ACROSS@0<1 SAVE_AGAIN@1 EDIT_ACROSS@2<1 RECEIVE@0<2 EDIT_ACROSS@0<2 SAVE_AGAIN@0"
+                        + " EDIT_ACROSS@2<0",
+                // Settling one write brings back a duplicate before the next is settled.
+                "ADD@2 RETRY@1 EDIT_ACROSS@0<2 RETRY@1 SAVE_AGAIN@0 RECEIVE@0<1 EDIT_ACROSS@1<0",
+                // A write has reset one copy of an increment only after a client read it.
+                "ADD@3 RETRY@1 EDIT@1 RETRY@2 EDIT@2 SAVE_AGAIN@3 ADD@1 RETRY@2 REMOVE@3 EDIT@2 SAVE_AGAIN@2"
+                        + " RECEIVE@1<3 EDIT_ACROSS@3<1",
+                // A forgotten write has replaced the parts of one that is still to be settled.
+                "EDIT@1 ADD@2 EDIT_ACROSS@2<1 SAVE_AGAIN@0 RECEIVE@3<2 RECEIVE@3<0 RECEIVE@1<3 EDIT@2 EDIT@1 FORGET@0",
+                "ADD@1 EDIT@2 SAVE_AGAIN@1 RECEIVE@0<2 SAVE_AGAIN@0 ADD@2 RECEIVE@1<0 FORGET@0 ADD@1",
+                // A late copy stands in for a part that an uninformed write has rewritten.
+                "ADD@0 EDIT_ACROSS@3<0 RECEIVE@0<3 EDIT_ACROSS@3<0 RETRY@1 RECEIVE@1<0 EDIT_ACROSS@3<1"
+                        + " EDIT_ACROSS@2<3 SAVE_AGAIN@3 FORGET@1",
                 // Settling repeats a reset at the sum of 10.
                 "EDIT_ACROSS@0<1 ADD@0 SAVE_AGAIN@1 ADD@0 EDIT_ACROSS@1<0 EDIT_ACROSS@0<1 REMOVE@0 ADD@0"
                         + " EDIT_ACROSS@0<1 EDIT_ACROSS@1<0"

@@ -18,6 +18,7 @@ final class TestReplica {
     private long counter;
     VersionSet state = VersionSet.EMPTY;
     RetryWindow window = RetryWindow.DEFAULT;
+    boolean hasOlderMembers;
     /** More than 1 if the actor also writes other keys. */
     int counterStep = 1;
     /** The context that the client of the latest change has got. */
@@ -41,6 +42,7 @@ final class TestReplica {
         duplicate.counterStep = counterStep;
         duplicate.state = state;
         duplicate.window = window;
+        duplicate.hasOlderMembers = hasOlderMembers;
         return duplicate;
     }
 
@@ -95,7 +97,13 @@ final class TestReplica {
         time.wallMillis++;
         Dot dot = new Dot(actor, counter);
         long now = HybridLogicalClock.firstOf(time.wallMillis);
-        Content content = before.with(List.of(new DocumentState.Asked(dot, asked)), seen, now, window, time.wallMillis)
+        Content content = before.with(
+                        List.of(new DocumentState.Asked(dot, asked)),
+                        seen,
+                        now,
+                        window,
+                        time.wallMillis,
+                        hasOlderMembers)
                 .content();
         answeredContext = before.writerContext(seen, dot);
         CausalContext replaced = before.replacedBy(asked, seen, time.wallMillis);

@@ -112,7 +112,8 @@ class ExportFromBackupTest {
                         CausalContext.EMPTY,
                         1,
                         RetryWindow.DEFAULT,
-                        0)
+                        0,
+                        false)
                 .content();
         try (FakeBackupNode node = new FakeBackupNode(2, 10)) {
             node.put("ann", document);

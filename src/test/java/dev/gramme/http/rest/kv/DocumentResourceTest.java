@@ -319,7 +319,8 @@ class DocumentResourceTest {
                                 CausalContext.EMPTY,
                                 time,
                                 RetryWindow.DEFAULT,
-                                0)
+                                0,
+                                false)
                         .content());
     }
 
