@@ -3,7 +3,7 @@ package dev.gramme.sim.availability;
 import dev.gramme.model.ring.Key;
 
 /**
- * What a request asks of each node that takes part in it.
+ * The demands of a request on each node that takes part in it.
  *
  * @param isPut whether the nodes must write. The read of a strong key may have to
  * @param needsTime whether the asked node must refuse the request if it does not know the time

@@ -41,7 +41,7 @@ public final class RealEngineKeepsWrites {
     private final Randomness dice;
     private final Tally tally;
     private final List<String> findings = new ArrayList<>();
-    /** What the engine held after its last recovery. */
+    /** The contents of the engine after its last recovery. */
     private DiskContents recovered = new DiskContents();
 
     private RealEngineKeepsWrites(

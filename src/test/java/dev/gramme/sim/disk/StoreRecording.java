@@ -4,7 +4,7 @@ import dev.gramme.protocol.core.Mutation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What one node's store was asked to do during a run, in order, for {@link RealEngineKeepsWrites}. */
+/** The requests to one node's store during a run, in order, for {@link RealEngineKeepsWrites}. */
 public final class StoreRecording {
     /**
      * The log records between two faults that change the disk's contents, such as a crash, a wipe or a damaged file.

@@ -53,7 +53,9 @@ public final class StoredDocuments {
                                 copy -> memory.logOf(copy.birth()).uninformed().contains(copy.dot()));
     }
 
-    /** Returns why the read may show fields that a put or delete has not edited as its client had read them; else null. */
+    /**
+     * Returns why the read may show fields that a put or delete has not edited as its client had read them; else null.
+     */
     public @Nullable Excuse excuseForRewriting(DocumentChange change, Read read) {
         List<Copy> copies = replacesOwnRead(change) ? copiesOf(change, read.answeredNanos()) : List.of();
         if (copies.isEmpty() || !(read.outcome() instanceof GetOutcome.Read answer)) {

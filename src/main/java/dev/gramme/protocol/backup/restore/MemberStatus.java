@@ -7,7 +7,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member tells a restore about itself.
+ * A member's report about itself to a restore.
  *
  * @param format the newest format of pages that it knows
  * @param reportsKeptKeys whether it also reports {@code restoreFences}, and restores transaction records

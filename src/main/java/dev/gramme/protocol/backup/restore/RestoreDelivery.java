@@ -16,7 +16,7 @@ import java.util.TreeMap;
 public final class RestoreDelivery {
     public static final long POLL_MILLIS = 200;
 
-    /** What the restore does after a poll. */
+    /** The restore's next step after a poll. */
     public enum Next {
         POLL,
         /** A member that may have the only copy of some states has died. */

@@ -1,8 +1,8 @@
 /**
  * Compares a backup with the cluster into which it is restored, before anything is sent. {@link BackupContents}
  * summarises what the backup's files hold, and {@link RestorePlan} decides where each state goes, or why it can't go
- * there. {@link BackedUpTransactions} does that for transaction statuses. {@link Receivers} chooses the members that get
- * the pages, and {@link RestoreDelivery} decides when the states have reached their owners.
+ * there. {@link BackedUpTransactions} does that for transaction statuses. {@link Receivers} chooses the members that
+ * get the pages, and {@link RestoreDelivery} decides when the states have reached their owners.
  *
  * <p>The nodes do the rest, page by page: {@code RestoreOperation} stores the states and reads them back, and
  * {@code strong.RestoredVersions} decides between a strong key and its version in the backup. {@link KeptValue} reports

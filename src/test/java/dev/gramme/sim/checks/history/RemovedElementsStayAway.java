@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Checks that an element that was discarded or deleted is not there again, unless a change has added it that the
  * remover had not read. No read shows a change that was reported as failed.
  *
- * <p>One of the {@link Rewrites} may add the elements again that it has kept. It may also miss one that it removes: of a
- * retried change, its node may know only an attempt that the client has not read. A removal may end with the version
+ * <p>One of the {@link Rewrites} may add the elements again that it has kept. It may also miss one that it removes: of
+ * a retried change, its node may know only an attempt that the client has not read. A removal may end with the version
  * that has it, if that expires.
  */
 public final class RemovedElementsStayAway implements Checker {

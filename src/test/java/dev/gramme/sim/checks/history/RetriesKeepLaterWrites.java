@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Checks last-write-wins buckets: the retry of an acknowledged write never beats a write that was acknowledged after
  * it. Clients retry such a write when the first answer gets lost.
  *
- * <p>This holds for retries that reach the node that made the first version or an owner that has received it, while that
- * node remembers the idempotency key and has lost no data. A node that has not heard of the write carries the retry out
- * as a new write with a new time.
+ * <p>This holds for retries that reach the node that made the first version or an owner that has received it, while
+ * that node remembers the idempotency key and has lost no data. A node that has not heard of the write carries the
+ * retry out as a new write with a new time.
  */
 public final class RetriesKeepLaterWrites implements Checker {
     @Override
