@@ -24,7 +24,10 @@ final class AwaitedWrites {
         this.waiter = waiter;
     }
 
-    /** A merge that changes nothing names the earlier write that it relies on, so the same id may come again. */
+    /**
+     * A merge that changes nothing names the earlier write that it relies on, so the same id may come again. It is
+     * awaited only once, because the {@link #waiter} needs to hear of its end only once.
+     */
     void add(List<WriteId> pendingWrites, Effects out) {
         for (WriteId writeId : pendingWrites) {
             if (writeIds.add(writeId)) {
@@ -44,6 +47,10 @@ final class AwaitedWrites {
         return writeIds.isEmpty();
     }
 
+    /**
+     * Whether the disk has refused one of the writes. The exchange then ends as FULL: if it counted as having received
+     * all, a rebuild could mark the partition as complete although a crash would lose those states.
+     */
     boolean hasFailed() {
         return hasFailed;
     }

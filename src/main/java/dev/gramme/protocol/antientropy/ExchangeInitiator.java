@@ -143,8 +143,12 @@ public final class ExchangeInitiator {
         return isCaughtUp;
     }
 
-    /** Whether a partition has been rebuilt, or its loss accepted, since the last call. */
+    /**
+     * Whether a partition has been rebuilt, or its loss accepted, since the last call. Its values and their index
+     * entries may no longer match, so the caller requests a check of the indexes.
+     */
     public boolean takeRecovery() {
+        // Both calls clear a flag, so neither may be skipped.
         boolean isAccepted = lossCheck.takeAcceptance();
         return partitionRebuild.takeCompletion() || isAccepted;
     }

@@ -24,7 +24,10 @@ public record ExchangeLimits(int atOnce, long intervalMillis) {
         return new ExchangeLimits(atOnce, millis);
     }
 
-    /** Returns the share of one loop in the limits of a node. */
+    /**
+     * Returns one data loop's share of the node's limits. Each loop runs its own exchanges, so {@code atOnce} is
+     * divided among them, but none gets less than 1. The interval applies to each pair of owners, and stays the same.
+     */
     public ExchangeLimits ofLoop(LoopPartitions loopPartitions) {
 
         return new ExchangeLimits(loopPartitions.shareOf(atOnce), intervalMillis);

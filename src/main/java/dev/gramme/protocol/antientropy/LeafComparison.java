@@ -73,7 +73,11 @@ record LeafComparison(
         return until == null || entry.key().compareTo(until) <= 0 ? entry : null;
     }
 
-    /** The last key of a partial list, beyond which nothing can be compared; null if there is no such limit. */
+    /**
+     * Returns the last key of a list that was cut short; null for a complete list. The other side's keys beyond it must
+     * not be compared, or they would all seem to be missing on this side. An empty list has no last key, so the caller
+     * must not compare one that is cut short.
+     */
     private static @Nullable Key endOf(List<KeyDigest> entries, boolean complete) {
         return complete || entries.isEmpty() ? null : entries.getLast().key();
     }

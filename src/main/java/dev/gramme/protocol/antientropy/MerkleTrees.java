@@ -28,9 +28,10 @@ public interface MerkleTrees {
     void build(int partition);
 
     /**
-     * Reads what {@link #build} needs from the disk, so that it will hardly have to wait. Any thread may call this.
+     * Reads what {@link #build} needs into the store's cache. Call this on another thread first, so that the build does
+     * not make the data loop and its clients wait for the disk.
      *
-     * @return whether there was anything to read
+     * @return whether there was anything to read. The caller goes on with the build either way
      */
     default boolean prefetch(int partition) {
         return false;

@@ -29,6 +29,8 @@ record PartitionPeer(int partition, NodeId peer) implements Comparable<Partition
      * Returns an offset within {@code span} that is fixed for this pair, so that exchanges are spread evenly over time.
      */
     long spread(NodeId self, long span) {
+        // The lowest bit may have decided which node begins, and is then the same for all these pairs, so it is
+        // dropped.
         return span <= 0 ? 0 : Long.remainderUnsigned(hash(self, peer) >>> 1, span);
     }
 
@@ -39,7 +41,8 @@ record PartitionPeer(int partition, NodeId peer) implements Comparable<Partition
 
     /**
      * Whether the two nodes may compare the partition: both own it by the settled ring, and neither was removed by
-     * force. A ring change may be moving it, because a change can wait for a dead member indefinitely.
+     * force. It does not matter whether a ring change is moving the partition. A change can wait for a dead member
+     * indefinitely, and the replicas would go unrepaired all that time.
      */
     static boolean mayCompare(Topology topology, int partition, NodeId self, NodeId peer) {
         return partition < topology.settled().partitions()

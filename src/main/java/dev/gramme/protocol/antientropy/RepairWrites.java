@@ -69,6 +69,7 @@ final class RepairWrites {
         }
     }
 
+    /** Whether writes were dropped because the peer is full. The replicas then still differ after the exchange. */
     boolean isPeerFull() {
         return peerFull;
     }

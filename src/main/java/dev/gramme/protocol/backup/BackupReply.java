@@ -33,7 +33,10 @@ public record BackupReply(
         PurgeFence dated,
         @Nullable Long root,
         List<Long> leaves) {
-    /** The same with what is known of the tree, if the node did not refuse. */
+    /**
+     * Adds what is known of the Merkle tree. A refusal stays without it: the tree of a replica that has lost data must
+     * not pass for the partition's.
+     */
     BackupReply with(@Nullable Long knownRoot, List<Long> knownLeaves) {
         return status == ReplicaStatus.OK
                 ? new BackupReply(status, condition, page, fence, purgedFence, dated, knownRoot, knownLeaves)

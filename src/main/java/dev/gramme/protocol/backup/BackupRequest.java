@@ -13,8 +13,9 @@ import org.jspecify.annotations.Nullable;
  * @param partition 0 to Q - 1
  * @param section what to read: the keys with their values or with hashes of them, the Merkle tree, or the hints
  * @param leaves the ranges of Merkle leaves whose keys are wanted, in order; empty for all keys
- * @param only narrows the page to some kinds of keys, or some tokens. It must be {@code ALL}, unless states are wanted
- *     and {@code leaves} is empty
+ * @param only narrows the page to some kinds of keys, or to the tokens whose digests have changed since an earlier
+ *     backup. Such a scan reads whole states and ignores {@code leaves}, so this must be {@code ALL} unless states are
+ *     wanted and {@code leaves} is empty
  * @param after the last key of the page before; null for the first page
  */
 public record BackupRequest(

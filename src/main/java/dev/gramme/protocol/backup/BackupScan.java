@@ -38,7 +38,7 @@ final class BackupScan {
                 : store.scan(partition, after, until, maxBytes, ReplicaStore.LEAST_ENTRY_BYTES)
                         .withDigests(/* withStates= */ true);
         return asked.leaves().isEmpty()
-                ? stored.page(asked.after(), null, mostBytes)
+                ? stored.page(asked.after(), /* until= */ null, mostBytes)
                 : LeafScan.page(partition, partitions, asked.leaves(), asked.after(), mostBytes, stored);
     }
 

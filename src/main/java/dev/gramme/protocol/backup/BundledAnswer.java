@@ -16,7 +16,10 @@ import java.util.TreeMap;
  * a message between nodes.
  */
 public record BundledAnswer(int status, Map<String, String> headers, Bytes body) {
-    /** The status, the number of headers, and an empty body. */
+    /**
+     * The smallest answer: a byte each for the status, the number of headers, and the length of an empty body. A count
+     * that the remaining bytes could not hold is refused, so a corrupt one causes no huge allocation.
+     */
     private static final int MIN_BYTES = 3;
 
     private static final int ESTIMATED_OVERHEAD_BYTES = 256;
@@ -49,9 +52,10 @@ public record BundledAnswer(int status, Map<String, String> headers, Bytes body)
         int size = in.items("answers", MIN_BYTES);
         List<BundledAnswer> answers = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
-            int status = in.count("status", 999);
+            int status = in.count("status", /* max= */ 999);
             Map<String, String> headers = new TreeMap<>();
-            for (int left = in.items("headers", 2); left > 0; left--) {
+            // A header takes at least the two bytes for the lengths of its name and its value.
+            for (int left = in.items("headers", /* leastBytesEach= */ 2); left > 0; left--) {
                 headers.put(in.text("a header's name"), in.text("a header's value"));
             }
             answers.add(new BundledAnswer(status, headers, in.bytes("body")));

@@ -21,7 +21,11 @@ public sealed interface KeyFilter {
     /** Records are stored by name, so reading them apart from the other keys saves a lookup for each. */
     enum Kind implements KeyFilter {
         ALL,
-        /** The keys without a sort key. A page may have some records too, which only mark its position. */
+        /**
+         * The keys without a sort key. A partition may have millions of records between them, so a page that has
+         * skipped many ends with one of those. That bounds its work, and tells the next page where to begin. The backup
+         * drops it again by {@link #accepts}.
+         */
         PLAIN,
         /** The records. Their pages follow one another in the order of names. */
         RECORDS;

@@ -14,9 +14,13 @@ public sealed interface DeleteAnswer {
         }
     }
 
-    /** There is no such delete, or it ended so long ago that it is forgotten. */
+    /** There is no such delete, or so many have ended after it that it is no longer in the list of statuses. */
     record Unknown() implements DeleteAnswer {}
 
-    /** @param isMaybeDone whether the request may take effect later */
+    /**
+     * @param isMaybeDone whether the status of the delete was written, but too few owners have confirmed it, so that
+     *     the request may still take effect. The client is then told to repeat it with the same idempotency key: a new
+     *     request would begin a second delete, which would also remove what was written in between
+     */
     record Failed(Failure failure, String detail, boolean isMaybeDone) implements DeleteAnswer {}
 }

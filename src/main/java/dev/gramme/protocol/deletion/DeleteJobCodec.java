@@ -15,10 +15,16 @@ import dev.gramme.protocol.codec.ListCodec;
  * range to delete includes sorted records.
  */
 final class DeleteJobCodec {
-    /** For a range of plain keys. Only the part that is left is stored; its bucket and prefix give the whole range. */
+    /**
+     * For a range of plain keys. Only the part that is left is stored; its bucket and prefix give the whole range. Such
+     * a delete keeps this format, so that versions without sorted records can still read its status and take it over.
+     */
     private static final int FORMAT = 1;
 
-    /** For a range with sorted records. The whole range is stored too, after the part that is left. */
+    /**
+     * For a range with sorted records. It may have bounds that the part that is left no longer shows, so the whole
+     * range is stored too. The status must still say what the client has asked for, to recognise a repeated request.
+     */
     private static final int FORMAT_OF_RECORDS = 2;
 
     private DeleteJobCodec() {}

@@ -120,7 +120,10 @@ public final class FileTransfers {
         return transfer != null && !transfer.isOver();
     }
 
-    /** Whether the partial file of a transfer is being deleted. Another transfer may be possible in a moment. */
+    /**
+     * Whether the partial file of a transfer is being deleted. No other transfer of the partition can start until then,
+     * so a caller waits for that moment instead of copying the whole partition key by key.
+     */
     public boolean isClosing(int partition) {
         return active.get(partition) instanceof FileTransfer transfer && transfer.isClosing();
     }

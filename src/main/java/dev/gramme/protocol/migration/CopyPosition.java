@@ -42,7 +42,10 @@ public record CopyPosition(
         }
     }
 
-    /** The stream must be enabled by now. */
+    /**
+     * The stream must be enabled by now. Otherwise a write between the Scan of its item and the start of the stream
+     * would be in neither.
+     */
     public static CopyPosition first(String stream, long nowMillis) {
         return new CopyPosition(
                 stream,
@@ -71,7 +74,11 @@ public record CopyPosition(
         return hasStreamEnded && segments.isEmpty();
     }
 
-    /** The oldest unread change is in an unfinished shard, or in one that has appeared since the last listing. */
+    /**
+     * Whether the oldest unread change may have expired from the stream, which drops it without an error, so that the
+     * copy would silently keep an old item. That change is in an unfinished shard, or in one that has appeared since
+     * the last listing.
+     */
     boolean mayHaveMissedRecords(long nowMillis) {
         long oldest = shards.values().stream()
                 .filter(shard -> !shard.hasEnded)

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /** The table that a {@link LiveCopy} reads, with its stream. Its methods block, retry, and are thread-safe. */
 public interface LiveSource extends TableReader {
     /**
-     * @param status the stream's before the first shard was listed, such as {@code DISABLED}
+     * @param status the stream's, such as {@code DISABLED}, from before the first shard was listed. A later one could
+     *     say that the stream has ended although the listing lacks its last shards, and the copy would end without them
      * @param shards by their ids
      */
     record Listing(String status, SortedMap<String, Shard> shards) {
@@ -23,12 +24,16 @@ public interface LiveSource extends TableReader {
      */
     record Shard(String parent, String endingSequence) {}
 
-    /** @param wallMillis 0 if the source gives no time */
+    /**
+     * @param wallMillis when the item was changed, which shows how close the copy is to losing records by expiry; 0 if
+     *     the source gives no time
+     */
     record StreamRecord(String sequence, long wallMillis, Item key) {}
 
     /**
      * @param next the iterator of the next page; null at the end of the shard, but emulators omit it elsewhere too
-     * @param isBlank whether the answer lacked even an empty list of records
+     * @param isBlank whether the answer lacked even an empty list of records. A broken proxy is likelier to send that
+     *     than DynamoDB, so it takes far more such answers before the shard counts as ended and its reading stops
      */
     record Records(List<StreamRecord> records, @Nullable String next, boolean isBlank) {}
 

@@ -37,7 +37,7 @@ final class DeletedTables {
     void empty(Runnable done) {
         emptying = emptying.stream().filter(this::isUnchanged).toList();
         if (emptying.isEmpty()) {
-            emptying = node.catalogue().list(Catalogue.Kind.TO_EMPTY, "", MAX_DELETES);
+            emptying = node.catalogue().list(Catalogue.Kind.TO_EMPTY, /* prefix= */ "", MAX_DELETES);
         }
         empty(emptying.iterator(), done);
     }
@@ -59,7 +59,10 @@ final class DeletedTables {
         });
     }
 
-    /** Whether the catalogue still has this very entry. It has another once the bucket is marked as emptied. */
+    /**
+     * Whether the catalogue still has this very entry. It has another once the bucket is marked as emptied, perhaps by
+     * another node. Such a bucket needs no more work, and would keep the next ones waiting if it stayed in the list.
+     */
     private boolean isUnchanged(BucketProperties bucket) {
         return bucket.equals(node.catalogue().get(bucket.bucket()));
     }

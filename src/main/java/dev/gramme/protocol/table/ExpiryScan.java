@@ -264,8 +264,7 @@ final class ExpiryScan {
                         confirmAndRemove(
                                 removals,
                                 // More reads have failed than items can be removed, so the owners are in trouble. Leave
-                                // the
-                                // rest of the partition to the next search.
+                                // the rest of the partition to the next search.
                                 last == null || unread.size() > removals.size()
                                         ? this::endPartition
                                         : () -> listBehind.accept(last));

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An incremental export has the last state of each item that changed in its window, but nothing about an item that
  * was both created and deleted in it. So the windows must meet exactly: a gap loses writes, and an overlap can lose a
- * delete.
+ * delete. For example, an item is created during the overlap, and deleted after the first window. The first export
+ * brings it, and the second one, in whose window both happened, never removes it.
  *
  * @param export the last export whose import was begun
  * @param entriesDone how many of its records (items or changes), from the first, are certainly applied
@@ -64,6 +65,6 @@ public record ImportPosition(Export export, long entriesDone) {
 
     /** Returns the position at which an accepted export begins or continues. */
     public ImportPosition at(Export next) {
-        return next.equals(export) ? this : new ImportPosition(next, 0);
+        return next.equals(export) ? this : new ImportPosition(next, /* entriesDone= */ 0);
     }
 }

@@ -16,7 +16,10 @@ public final class ItemRouting {
 
     private ItemRouting() {}
 
-    /** Returns the options of a consistent read or listing. */
+    /**
+     * Returns the options of a consistent read or listing. In an always-writable table only owners may answer, because
+     * a fallback that never had the item would make it look deleted.
+     */
     public static RequestOptions consistent(Table table, ClusterView view) {
         if (table.isAlwaysWritable()) {
             return inSite(STRICT, view);
@@ -35,7 +38,8 @@ public final class ItemRouting {
 
     /**
      * Whether an owner of the key runs a version that is too old to evaluate the write of an item, with its condition,
-     * on behalf of another node.
+     * on behalf of another node. That happens during a rolling upgrade. The caller then reads the item, evaluates the
+     * write itself, and stores the result on the condition that the item is unchanged.
      */
     public static boolean hasOlderOwners(Key key, ClusterView view) {
         return view.topology().owners(view.ring().partitionOf(key)).stream()

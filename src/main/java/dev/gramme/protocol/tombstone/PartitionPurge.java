@@ -23,7 +23,10 @@ final class PartitionPurge {
 
     private boolean isRead;
     private final List<KeyDigest> candidates = new ArrayList<>();
-    /** The latest time at which a version of {@link #candidates} was written. */
+    /**
+     * The latest time at which a version of {@link #candidates} was written. The round's fence must be later, or a
+     * backup from before one of these deletes could pass as recent enough and bring the value back.
+     */
     private long latestMillis;
     /** Whether no client wrote any of the {@link #candidates}, so that purging them makes no backup outdated. */
     private boolean isInternal = true;
@@ -71,6 +74,8 @@ final class PartitionPurge {
             candidates.addAll(page.keys().subList(0, Math.min(room, page.keys().size())));
             // If the page has more keys than the round can take, the next page begins after the last key taken.
             lastKey = page.keys().size() > room ? page.keys().get(room - 1).key() : page.last();
+            // These two describe the whole page, even if only some of its keys were taken. That errs on the safe side:
+            // the fence may be later than necessary, or outdate backups needlessly.
             latestMillis = Math.max(latestMillis, page.latestMillis());
             isInternal &= page.isInternal();
         }

@@ -71,7 +71,11 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
         return ageMillis == NEVER;
     }
 
-    /** How long a value stays whole after its expiry. This is at least as long as a correct clock may be ahead. */
+    /**
+     * How long an expired value stays whole before a stub replaces it. Readers hide a stub whatever their own clocks
+     * say. So this is at least as long as a correct clock may be ahead, or such a clock would make a value vanish early
+     * for everybody.
+     */
     public int stubAfterMillis() {
         return Math.clamp(ageMillis / 4, MIN_STUB_AFTER_MILLIS, MAX_STUB_AFTER_MILLIS);
     }

@@ -21,8 +21,9 @@ final class PurgeRoundNodes {
     }
 
     /**
-     * Identifies these nodes in each step of a round, so that a node that knows others can refuse. Equals the ring's
-     * hash if only members are known.
+     * Identifies these nodes in each step of a round. A node that knows of other ones refuses, because a former member
+     * that the leader has overlooked would make no promise, and could keep a hint from before the purge. Equals the
+     * ring's hash if only members are known.
      */
     static long hash(ClusterView view) {
         long hash = view.topology().settled().hash();

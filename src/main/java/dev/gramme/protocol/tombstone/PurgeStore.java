@@ -93,16 +93,17 @@ public interface PurgeStore {
     boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis);
 
     /**
-     * Prepares this node to quarantine what it holds as an owner: marks the partition as incomplete on the disk, before
-     * anything else is written, and gives the node a new actor.
+     * Prepares this node to quarantine what it holds as an owner. It marks the partition as incomplete on the disk,
+     * before anything else is written, so that the emptied replica never counts for reads. It also gives the node a new
+     * actor, so that no new dot covers a version that the node no longer has.
      *
      * @return false if the marker could not be written; then nothing has changed
      */
     boolean prepareQuarantine(int partition);
 
     /**
-     * Whether the current event has written something that the store does not show yet. Then neither data nor hints may
-     * be removed now.
+     * Whether the current event has written something that the store does not show yet. A promise would then overlook a
+     * new hint, and a quarantine would miss a version that it must keep, so both wait for a later event.
      */
     boolean hasUnappliedWrites();
 
@@ -127,14 +128,15 @@ public interface PurgeStore {
     List<Mutation> ownVersionsToKeep(int partition);
 
     /**
-     * Notes that the partition was not quarantined after all. Comparisons with other owners since then do not make it
-     * complete.
+     * Notes that the log has refused the quarantine, so that the outdated data is visible again. Comparisons with other
+     * owners since then did not see that data, and must not make the partition complete.
      */
     void quarantineFailed(int partition);
 
     /**
-     * Forgets how old this node's hints are, because it is becoming a member. It then knows only that they are not
-     * older than its promised fence.
+     * Forgets the fences under which this node took its hints, because it is becoming a member. It then knows only that
+     * they are not older than its promised fence. So if it has missed a purge, {@link #hintDrops} spares none of them
+     * as being newer.
      */
     void forgetHintFences();
 

@@ -179,7 +179,8 @@ public final class PartitionCleanup {
                 .toList();
         return up.isEmpty()
                 || up.stream()
-                        .anyMatch(owner -> !hints.next(owner, partition, 1, 1).isEmpty());
+                        .anyMatch(owner -> !hints.next(owner, partition, /* limit= */ 1, /* maxBytes= */ 1)
+                                .isEmpty());
     }
 
     /** Plans to drop the partition again if a full disk has refused it. */

@@ -17,17 +17,26 @@ public interface TransferStore extends OwnedStates {
     /** Whether this node holds any data of the partition. */
     boolean holds(int partition);
 
-    /** Whether the disk takes the hints by which this node gets rid of data, as a full one usually does. */
+    /**
+     * Whether the disk takes the hints by which this node hands a partition to its owners before it drops it. A full
+     * disk usually does, as it takes deletes. Otherwise a full node could never drop the data and get its space back.
+     */
     default boolean takesHandoffs() {
         return isWritable();
     }
 
-    /** Whether comparing the partition's Merkle leaves costs less than comparing its keys. */
+    /**
+     * Whether comparing the partition's Merkle leaves costs less than comparing its keys. A request then carries the
+     * hashes of all 4,096 leaves, so that the source can skip the equal ones.
+     */
     default boolean isLarge(int partition) {
         return false;
     }
 
-    /** Whether a write to the disk has failed, so that readers may see states that are only in memory. */
+    /**
+     * Whether a write to the disk has failed, so that readers may see states that are only in memory. A transfer then
+     * skips no equal leaves: one may be equal only because of such a state, which a crash would lose.
+     */
     default boolean hasFailedWrites() {
         return false;
     }
@@ -43,7 +52,8 @@ public interface TransferStore extends OwnedStates {
      * Stores a hint for every owner of each of these keys. Returns false if a store can't be read; then nothing was
      * done.
      *
-     * @param fence a fence that the states are known not to predate
+     * @param fence a fence that the states are known not to predate. Owners that have purged under a higher one refuse
+     *     the hints, which could bring deleted values back
      */
     boolean storeHints(List<Message.KeyState> entries, PurgeFence fence, EventContext event);
 }

@@ -128,9 +128,10 @@ public final class BatchDelivery implements Watcher.Sink {
             case Reply.Answered(HandlerAnswer answer, long seconds) ->
                 new FailedAttempt(answer.failure(), "the handler has failed: " + answer.summary(), 1_000 * seconds);
             case Reply.Unreachable(String reason) ->
-                new FailedAttempt(Failure.UNAVAILABLE, "the handler does not answer: " + reason, 0);
+                new FailedAttempt(
+                        Failure.UNAVAILABLE, "the handler does not answer: " + reason, /* retryAfterMillis= */ 0);
             case Reply.Disconnected(String reason) ->
-                new FailedAttempt(Failure.UNCLEAR, "the handler does not answer: " + reason, 0);
+                new FailedAttempt(Failure.UNCLEAR, "the handler does not answer: " + reason, /* retryAfterMillis= */ 0);
             // The request has timed out, but the handler may still be working on it. A retry and the batches after it
             // could overtake it, and events would take effect out of order. So give up.
             case Reply.TimedOut timedOut ->

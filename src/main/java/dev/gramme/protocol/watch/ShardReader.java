@@ -105,7 +105,8 @@ public final class ShardReader {
     /** A node's shard iterator is the stream's ARN and a position, so a table has the same positions as its bucket. */
     private ShardRead.Events records(Table of, String position) {
         Shard shard = shardOf(position);
-        String arn = of.streamArn(new ChangeStream(true, 1, shard.stream()));
+        // Only the stream's id goes into the ARN, so the other two arguments do not matter.
+        String arn = of.streamArn(new ChangeStream(/* isHistory= */ true, /* shards= */ 1, shard.stream()));
         JsonNode page = api.records(arn + '|' + position, ChangeStreams.MAX_LIMIT);
         if (!page.hasNonNull(ITERATOR)) {
             // Either the shard ends here or the answer is incomplete. The REST API reports an end explicitly. If it has

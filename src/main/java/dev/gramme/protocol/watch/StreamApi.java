@@ -9,7 +9,10 @@ public interface StreamApi {
     final class GoneException extends RuntimeException {
         private final boolean isEnd;
 
-        /** @param isEnd whether the position is behind the last event of a stream that was turned off */
+        /**
+         * @param isEnd whether the position is behind the last event of a stream that was turned off. The shard has
+         *     then been read completely. Otherwise events may have been lost, which the user must be told
+         */
         public GoneException(String message, boolean isEnd) {
             super(message);
             this.isEnd = isEnd;

@@ -9,7 +9,10 @@ public final class UndeliveredException extends RuntimeException {
         this.isRefusal = isRefusal;
     }
 
-    /** Whether the handler has got this event alone and refused it, as opposed to being unable to answer. */
+    /**
+     * Whether the handler has got this event alone and refused it, as opposed to being unable to answer. Only then does
+     * the command suggest skipping the event. After a mere outage, that advice would lose a good one.
+     */
     public boolean isRefusal() {
         return isRefusal;
     }

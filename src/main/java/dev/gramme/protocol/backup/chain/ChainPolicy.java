@@ -43,8 +43,9 @@ public final class ChainPolicy {
         if (chain.size() < MAX_FILES) {
             return new Next(chain.size(), /* merges= */ 0);
         }
-        // The chain has too many files. The next one replaces those at its end that were merged as often as the last,
-        // but never the full copy.
+        // The chain has too many files. The next one replaces those at its end that were merged as often as the last.
+        // These are the newest and least merged, so the older, larger increments are not rewritten each time. It never
+        // replaces the full copy, which would mean storing the whole partition again.
         int fewest = chain.getLast().merges();
         int kept = chain.size();
         while (kept > 1 && chain.get(kept - 1).merges() == fewest) {

@@ -73,7 +73,11 @@ public final class Increment {
         return true;
     }
 
-    /** Forgets which keys were unchanged, because all their states will be offered after all. */
+    /**
+     * Undoes {@link #keepIfUnchanged}. The digests have shown too many changed keys to fetch one by one, so the backup
+     * reads all states after all. A key may have changed since its digest was read, and with its tick the old state
+     * would stay in the chain beside the new one.
+     */
     public void forgetDigests() {
         before.clearTicks();
     }

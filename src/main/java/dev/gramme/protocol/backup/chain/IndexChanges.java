@@ -57,7 +57,8 @@ public final class IndexChanges {
     }
 
     /**
-     * Applies the encoded changes of some buckets.
+     * Applies the encoded changes of some buckets. The others are skipped, so that their states take no room in the
+     * index.
      *
      * @throws MalformedException if they are invalid, or do not fit the index
      */
@@ -74,7 +75,8 @@ public final class IndexChanges {
                 continue;
             }
             for (int leaf = 0; removed.remaining() > 0; ) {
-                // The limit keeps the sum of the distances within the tree.
+                // The leaf is stored as its distance from the previous one. A damaged file could name one beyond the
+                // end of the tree, so the limit refuses that as malformed, before it is used as an array index.
                 leaf += removed.count("leaf", MerkleTree.LEAVES - 1 - leaf);
                 index.remove(leaf, removed.int64("hash"));
             }

@@ -162,7 +162,10 @@ public final class StateIndex {
         return find(MerkleTree.leafOf(keyState.key().token(), partitions), hashOf(keyState)) >= 0;
     }
 
-    /** Returns false if the state is not in the index, or was ticked off before. */
+    /**
+     * Marks a state as found. Returns false if it is not in the index, because a later file has replaced or removed it
+     * or it is new; or if it was found before, so that a state that is stored in two files is used only once.
+     */
     public boolean tickOff(Message.KeyState keyState, int partitions) {
         int leaf = MerkleTree.leafOf(keyState.key().token(), partitions);
         int at = find(leaf, hashOf(keyState));

@@ -82,6 +82,8 @@ public final class BackedUpTransactions {
             return;
         }
         hasStatusKeys = true;
+        // Only a transaction that has written can be in the backup in part. An open one has not written yet, and one
+        // without a digest only reads.
         if (stored.status().state() != TransactionStatus.State.OPEN
                 && !stored.status().digest().isEmpty()) {
             lastCommitMillis = Math.max(lastCommitMillis, HybridLogicalClock.millis(stored.time()));
@@ -116,7 +118,10 @@ public final class BackedUpTransactions {
         return hasStatusKeys;
     }
 
-    /** When the last transaction with writes was decided or ended, in milliseconds since the epoch; 0 if none was. */
+    /**
+     * When the last transaction with writes was decided or ended, in milliseconds since the epoch; 0 if none was. Older
+     * manifests do not say whether transactions ran during the backup, so the restore compares this with its beginning.
+     */
     public long lastCommitMillis() {
         return lastCommitMillis;
     }
@@ -186,7 +191,8 @@ public final class BackedUpTransactions {
 
     private static Message.KeyState with(Key key, VersionSet before, Version version) {
         Register register = Register.of(before);
-        VersionSet state = Register.proposed(register.accepted(), version, register.requests(), null, Bytes.EMPTY);
+        VersionSet state = Register.proposed(
+                register.accepted(), version, register.requests(), /* lock= */ null, /* changes= */ Bytes.EMPTY);
         return new Message.KeyState(key, StateDigest.of(state), state);
     }
 }

@@ -26,10 +26,16 @@ final class Findings {
     /** By bucket of the backup, the bucket that receives its data instead, or {@link #LEFT_OUT}. */
     final SortedMap<String, String> detours = new TreeMap<>();
 
-    /** The buckets of the backup whose states go into a strong bucket. */
+    /**
+     * The buckets of the backup whose states go into a strong bucket. Only their states keep their registers (the
+     * ballots of consensus), which would block all writes in any other bucket.
+     */
     final Set<String> strong = new HashSet<>();
 
-    /** By bucket, the streams that are on in the backup and off in the cluster. */
+    /**
+     * By bucket, the change streams that are on in the backup and off in the cluster. The restore starts them again, or
+     * warns if somebody has probably turned one off since.
+     */
     final SortedMap<String, ChangeStream> streams = new TreeMap<>();
 
     void leaveOut(String bucket) {

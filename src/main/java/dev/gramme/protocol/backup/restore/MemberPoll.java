@@ -23,6 +23,8 @@ public record MemberPoll(Map<String, MemberStatus> answers) {
         SortedSet<String> dead = new TreeSet<>();
         reports.forEach(dead::addAll);
         reports.forEach(dead::retainAll);
+        // A member that has answered this poll is running, whatever the others say. Otherwise the restore would not
+        // wait for the hints that it is still to receive.
         answers.values().forEach(member -> dead.remove(member.node()));
         return dead;
     }
@@ -40,7 +42,11 @@ public record MemberPoll(Map<String, MemberStatus> answers) {
         return hints;
     }
 
-    /** Whether most owners of each partition are running. */
+    /**
+     * Whether most owners of each partition are running; otherwise the restore can neither write strong keys nor read
+     * its keys back from a majority. One member that sees such majorities is enough, because another may only have a
+     * broken link. Members before 0.8 report no count, but then none is known to be dead.
+     */
     public boolean haveMajorities() {
         return dead().isEmpty()
                 || answers.values().stream().anyMatch(member -> Objects.equals(member.partitionsWithoutMajority(), 0));

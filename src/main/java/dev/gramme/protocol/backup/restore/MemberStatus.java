@@ -11,11 +11,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param format the newest format of pages that it knows
  * @param reportsKeptKeys whether it also reports {@code restoreFences}, and restores transaction records
- * @param promisedFences by partition, the fence of the latest purge that it has agreed to, if that is not 0
- * @param restoreFences the same without the internal purges
- * @param hintsByOwner empty before version 0.8
+ * @param promisedFences by partition, the fence of the latest purge that it has agreed to, if that is not 0. A member
+ *     with a lower one than the others may run on an older disk, so its {@code restoreFences} are not trusted
+ * @param restoreFences the same without the purges that removed nothing that a client wrote. The member refuses a
+ *     backup with a lower fence, which could bring deleted values back
+ * @param hintsByOwner lets the restore wait only for the hints whose owners are running; empty before version 0.8
  * @param down the members that it finds down; null before version 0.8
- * @param partitionsWithoutMajority how many have half of their owners down, or more; null before version 0.8
+ * @param partitionsWithoutMajority how many have half of their owners down, or more. The restore goes on without dead
+ *     members only if there are none. Null before version 0.8
  */
 public record MemberStatus(
         String node,

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A restore creates a hint for every other owner of each key, so it must not go faster than a node delivers them. */
 public final class RestoreBackpressure {
+    /** Beyond this number the node refuses pages, or the whole backup could pile up on its disk as hints. */
     static final long MAX_WAITING_HINTS = 50_000;
 
     private RestoreBackpressure() {}

@@ -87,6 +87,8 @@ public final class RestoreDelivery {
             progressNanos = nowNanos;
         }
         long waitedNanos = nowNanos - progressNanos;
+        // A member has fallen silent, and all others find it down. It may have acknowledged pages whose hints it never
+        // delivered, so once it has had time to restart, all pages are sent again to the remaining members.
         boolean haveDied = !silent.isEmpty() && poll.dead().containsAll(silent);
         if (haveDied && poll.haveMajorities() && waitedNanos >= giveUpNanos / 2) {
             members.removeAll(silent);

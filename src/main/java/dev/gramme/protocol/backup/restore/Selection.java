@@ -31,6 +31,7 @@ public record Selection(
         SortedMap<String, BucketProperties> taken = new TreeMap<>();
         while (true) {
             String bucket = TableBuckets.next(copy.name(), copy.isAlwaysWritable(), taken, wallMillis);
+            // The copy is about to be filled, so its indexes do not count as built yet.
             BucketProperties properties =
                     TableBuckets.properties(bucket, copy, /* isEmpty= */ false, target.replicas());
             if (!target.isDeletedTable(bucket).orElse(false)) {

@@ -6,10 +6,17 @@ import dev.gramme.protocol.message.Message;
 public record StateKind(String bucket, boolean isRecord, Holds holds) {
     /** Backups store the ordinals. */
     public enum Holds {
+        /**
+         * Only tombstones, or no version at all. A bucket with nothing else may be left out if its policy conflicts.
+         */
         NO_VALUE,
         VALUE,
+        /**
+         * A value with a register, so from a strong bucket. The bucket may have become strong only while the backup
+         * ran, and then the manifest does not say so. The restore must make it strong all the same.
+         */
         STRONG_VALUE,
-        /** The key is not {@linkplain BackupContents#isOfClient a client's}. */
+        /** The key is not {@linkplain BackupContents#isOfClient a client's}, so no bucket is set up for it. */
         INTERNAL
     }
 

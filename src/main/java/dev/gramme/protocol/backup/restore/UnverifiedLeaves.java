@@ -16,6 +16,7 @@ import java.util.List;
  */
 public final class UnverifiedLeaves {
     private final BitSet leaves = new BitSet();
+    /** Q, the number of partitions of the ring. */
     private final int partitions;
 
     private UnverifiedLeaves(int partitions) {
@@ -28,7 +29,10 @@ public final class UnverifiedLeaves {
         return all;
     }
 
-    /** Whether the restored states lie in the same leaves as in the backup, so that the two can be compared. */
+    /**
+     * Whether the restored states lie in the same leaves as in the backup, so that the two can be compared. They do not
+     * with another number of partitions, or in another bucket, which gives the keys other tokens.
+     */
     public static boolean areComparable(RestorePlan plan, int backupPartitions, int clusterPartitions) {
         return backupPartitions == clusterPartitions && !plan.movesKeys();
     }
@@ -36,7 +40,8 @@ public final class UnverifiedLeaves {
     /**
      * @param backedUp the leaves over the partition's states in the backup
      * @param owners the leaves of the owners that have sent them from an intact replica
-     * @param replicas N. With fewer owners, nothing is verified
+     * @param replicas N. If fewer owners have sent their leaves, a silent one may lack states, so all keys are read
+     *     back
      */
     public static UnverifiedLeaves of(long[] backedUp, List<long[]> owners, int replicas, int partitions) {
         if (owners.size() < replicas) {

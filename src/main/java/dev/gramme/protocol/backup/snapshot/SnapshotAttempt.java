@@ -73,7 +73,7 @@ public final class SnapshotAttempt {
     /** Holds back new transactions, and waits a moment for the running ones to end. */
     private void drain(Members members) {
         long endMillis = members.nowMillis() + DRAIN_MILLIS;
-        Backoff pauses = new Backoff(20, 200);
+        Backoff pauses = new Backoff(/* firstMillis= */ 20, /* maxMillis= */ 200);
         while (members.ask(all, SnapshotStep.HOLD).values().stream().anyMatch(SnapshotReply::isBusy)
                 && members.nowMillis() < endMillis) {
             members.pause(pauses.nextMillis());

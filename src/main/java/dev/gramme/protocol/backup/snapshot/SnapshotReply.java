@@ -33,13 +33,17 @@ public record SnapshotReply(Optional<Rejection> obstacle, long ringVersion, int 
                 return loop;
             }
         }
+        // A new ring has reached only some loops. Their partitions would be judged by different owners and majorities.
         if (loops.stream().distinct().count() > 1) {
             return failed(RING_CHANGES);
         }
         return step == SnapshotStep.HOLD && isCoordinating ? failed(BUSY) : loops.getFirst();
     }
 
-    /** Whether transactions were still committing. The REST API has no code for that, so this compares the text. */
+    /**
+     * Whether transactions were still committing. The backup waits a moment for those, whereas other obstacles would
+     * not go away so soon. The REST API has no code for this one, so this compares the text.
+     */
     boolean isBusy() {
         return obstacle.equals(Rejection.of(BUSY));
     }

@@ -31,7 +31,11 @@ public enum SnapshotStep {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** Holds or frees the transactions of a member, and returns whether one that writes is running. */
+    /**
+     * Holds or frees the transactions of a member, and returns whether one that writes is running. {@code END} frees
+     * them too, because the backup may have failed before its first {@code KEEP}, and clients would wait until the hold
+     * expires.
+     */
     public boolean applyTo(Transactions transactions, long snapshot) {
         if (this == HOLD) {
             transactions.hold(snapshot, SnapshotAttempt.HOLD_MILLIS);

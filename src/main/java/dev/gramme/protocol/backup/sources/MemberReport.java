@@ -32,11 +32,15 @@ public record MemberReport(
                 .toList();
     }
 
+    /** Whether either ring lists the node. The backup asks other nodes only if they may still have hints. */
     public boolean hasMember(NodeId node) {
         return settled.lists(node) || (target != null && target.members().containsKey(node));
     }
 
-    /** A node that has not seen the end of a change yet has the new ring as its target, and is a source too. */
+    /**
+     * A node that has not seen the end of a change yet has the new ring as its target, and is a source too. Refusing it
+     * would leave its replicas and hints out of a backup that is made just as a change ends.
+     */
     boolean uses(Ring ring) {
         return ring.equals(settled) || Objects.equals(ring, target);
     }

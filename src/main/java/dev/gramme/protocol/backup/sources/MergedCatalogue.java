@@ -17,7 +17,8 @@ public final class MergedCatalogue {
     /** Returns the next buckets of a member, including those of deleted tables; empty after the last. */
     public static List<BucketProperties> page(Catalogue catalogue, String after) {
         // tailMap includes its bound, so pass the lowest name above the last one.
-        List<BucketProperties> next = catalogue.tailMap(after + '\0').list(Catalogue.Kind.ANY, "", PAGE_BUCKETS);
+        List<BucketProperties> next =
+                catalogue.tailMap(after + '\0').list(Catalogue.Kind.ANY, /* prefix= */ "", PAGE_BUCKETS);
         int count = 0;
         for (int bytes = 0; count < next.size() && bytes < PAGE_BYTES; count++) {
             bytes += next.get(count).sizeBytes();
@@ -39,7 +40,11 @@ public final class MergedCatalogue {
         return buckets.values().stream().filter(bucket -> !bucket.isRetired()).toList();
     }
 
-    /** Whether any member knows that this bucket's table was deleted. */
+    /**
+     * Whether any member knows that this bucket's table was deleted. A member with an older version sends no catalogue
+     * that could be merged, and may still list the bucket. Without this test, the backup would take the table from
+     * there.
+     */
     public boolean isRetired(String bucket) {
         return buckets.get(bucket) instanceof BucketProperties known && known.isRetired();
     }
