@@ -47,6 +47,8 @@ public final class StoredBuckets {
             throw in.malformed("the buckets do not end with a zero");
         }
         in.end("the buckets");
+        // The encoder always chooses the oldest format that fits, so it has not written these bytes. They are damaged,
+        // and the properties in them may be wrong.
         if (formatOf(buckets) != format) {
             throw in.malformed("buckets in format " + format + ", which need format " + formatOf(buckets));
         }

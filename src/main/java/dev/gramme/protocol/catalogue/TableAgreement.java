@@ -110,7 +110,7 @@ public final class TableAgreement {
 
     /** Brings this node's catalogue up to date about the table in a bucket, if the outcome is {@link Agreed}. */
     public static void refresh(Node node, InternalClient client, String bucket, Consumer<Outcome> done) {
-        new TableAgreement(node, client, TableBuckets.prefixOf(bucket), "", present -> null, done).begin();
+        new TableAgreement(node, client, TableBuckets.prefixOf(bucket), /* id= */ "", present -> null, done).begin();
     }
 
     public void begin() {
@@ -212,7 +212,7 @@ public final class TableAgreement {
         // Each attempt writes another value, so it needs an idempotency key of its own.
         Content content = Content.value(StoredBuckets.encode(List.of(after)), "application/octet-stream")
                 .withIdempotencyKey(Bytes.utf8(id + '/' + attempts));
-        PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT);
+        PutCommand put = new PutCommand(key, CausalContext.EMPTY, /* seenTime= */ 0, content, RequestOptions.DEFAULT);
         client.put(put.withMode(unchanged), (outcome, now) -> {
             switch (outcome) {
                 case PutOutcome.Written written -> spread(after, () -> done.accept(new Agreed(before, after)));

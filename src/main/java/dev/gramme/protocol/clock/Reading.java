@@ -9,8 +9,10 @@ import dev.gramme.protocol.message.Message;
  *
  * @param clock the estimate of its machine's clock, which is between {@code lowest} and {@code highest}
  * @param time the estimate of the time that it uses
- * @param isSet false if its clock shows a date that can't be right
- * @param isPrompt whether the round trip was about as short as this link allows
+ * @param isSet false if its clock shows a date that can't be right, as after a boot without a battery. It then abstains
+ *     from the vote, or several such clocks could outvote the right ones
+ * @param isPrompt whether the round trip was about as short as this link allows. A delayed answer has so wide a range
+ *     that it would also seem to confirm a wrong clock
  */
 record Reading(
         long clock,

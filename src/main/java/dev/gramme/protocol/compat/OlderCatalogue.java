@@ -68,7 +68,8 @@ public final class OlderCatalogue {
      * Returns the whole catalogue for an older member.
      *
      * @param theirs the catalogue that the member has just sent. If it still uses a DynamoDB table whose bucket was
-     *     retired here, the deletion is added to the result
+     *     retired here, the deletion is added to the result. That has only the latest deletions otherwise, so the
+     *     member might go on serving a table that was deleted long ago
      */
     public Message.CataloguePage answerTo(Message.@Nullable CataloguePage theirs) {
         List<BucketProperties> all = new ArrayList<>(converted().buckets());

@@ -16,16 +16,17 @@ public final class OlderIdentityReport {
     private OlderIdentityReport() {}
 
     /**
-     * @param theirs null if the sender has left its ring out. The report must have a hash, so that of {@code ours}
-     *     stands in
+     * @param theirs null if the sender has left its ring out. The hash of {@code ours}, this node's latest ring, then
+     *     stands in. So a sender that has just settled the ring that is still proposed here is not suspected of a
+     *     change that this node has missed
      */
     public static IdentityReport of(MemberDescriptor sender, @Nullable RingSnapshot theirs, Ring ours) {
         return new IdentityReport(
-                0,
+                /* clusterId= */ 0,
                 theirs == null ? sender.progress().settled() : theirs.settled().version(),
                 (theirs == null ? ours : theirs.settled()).hash(),
                 EnumSet.of(Fact.BACKED, Fact.LISTS_RECEIVER, Fact.KNEW_RECEIVER),
-                0,
-                "");
+                /* judgedBootId= */ 0,
+                /* rejection= */ "");
     }
 }

@@ -24,7 +24,9 @@ public final class OlderProposers {
 
     /**
      * Returns the date of a forwarded strong write. An older sender dates it by its hybrid clock, which may run ahead,
-     * and before {@link Formats#CLOCKS} by a clock that nobody has checked.
+     * and before {@link Formats#CLOCKS} by a clock that nobody has checked. A proposer takes a date that is far from
+     * its own time, in either direction, for that of a late retry, and may refuse the write. So a date in the future,
+     * or from an unchecked clock, gives way to the time of arrival.
      */
     public static long dateMillis(PutCommand command, NodeId sender, ClusterView view, long arrivalMillis) {
         if (view.understands(sender, Formats.DATED_STRONG_WRITES)) {

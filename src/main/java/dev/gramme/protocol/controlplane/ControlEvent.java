@@ -62,11 +62,16 @@ public sealed interface ControlEvent extends Event {
      * A client asks for something that needs the permission {@code admin}, or the keys were changed: do most members
      * have the same keys? {@link ControlEffect.AccessKeysCompared} answers.
      *
-     * @param toAll whether to wait for all members that are up
+     * @param toAll whether to wait for all members that are up, and not only for a majority. Callers set it to learn
+     *     which members have missed a change
      */
     record CompareAccessKeys(long request, boolean toAll) implements ControlEvent {}
 
-    /** The table of an {@link ControlEffect.PublishAccessKeys} is on the disk, or the disk has refused it. */
+    /**
+     * The table of an {@link ControlEffect.PublishAccessKeys} is on the disk, or the disk has refused it. The node then
+     * gossips the table's digest, which confirms the change to other members. A refusal is reported too, because a full
+     * disk must not stop the node; after a restart it gets the keys from the others again.
+     */
     record AccessKeysSaved(AccessKeyTable accessKeys) implements ControlEvent {}
 
     /**
@@ -91,7 +96,10 @@ public sealed interface ControlEvent extends Event {
         }
     }
 
-    /** The commit log has fsynced more entries since this was last reported. */
+    /**
+     * The commit log has fsynced more entries since this was last reported. The node then makes a new disk epoch, so
+     * that other members can tell if a restored snapshot lacks these entries.
+     */
     record LogAdvanced() implements ControlEvent {}
 
     /**

@@ -383,7 +383,8 @@ public final class ControlPlane {
     }
 
     private ClusterCommand stageOwnJoin() {
-        return new ClusterCommand.Stage(StagedChange.Kind.JOIN, settings.self(), 0, null);
+        return new ClusterCommand.Stage(
+                StagedChange.Kind.JOIN, settings.self(), /* weight= */ 0, /* successor= */ null);
     }
 
     /**

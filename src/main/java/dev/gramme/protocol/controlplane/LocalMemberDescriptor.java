@@ -49,7 +49,7 @@ final class LocalMemberDescriptor {
                 writable,
                 MessageCodec.FORMAT,
                 settings.program(),
-                0,
+                /* storedBytes= */ 0,
                 progress);
     }
 

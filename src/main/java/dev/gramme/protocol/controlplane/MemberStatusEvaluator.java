@@ -55,7 +55,8 @@ public final class MemberStatusEvaluator {
     /**
      * The liveness of every member of the ring, for routing. Unlike in {@link #livenessOfAll}, another member also
      * counts as down if an operator has declared it permanently gone in the ring change in progress, or if it has not
-     * announced that it is serving.
+     * announced that it is serving. Such a member may answer pings, but it is being removed, is about to restart, or
+     * does not know yet that it is in the ring, so requests go to a fallback instead.
      */
     public SortedMap<NodeId, Liveness> livenessForRouting() {
         SortedMap<NodeId, Liveness> livenessForRouting = new TreeMap<>();
@@ -65,6 +66,8 @@ public final class MemberStatusEvaluator {
                     id,
                     serving.contains(id) && servingState(id) == ServingState.SERVING ? liveness(id) : Liveness.DOWN);
         }
+        // This node is up for itself even after it has announced its restart, so that the requests that it still
+        // coordinates can use its own replicas.
         livenessForRouting.put(settings.self(), liveness(settings.self()));
         return livenessForRouting;
     }

@@ -319,7 +319,7 @@ final class MetadataSync {
                             /* withAllMembers= */ false,
                             /* answers= */ 1,
                             ringsDiffer(gossip),
-                            differences(from, gossip, null, nowNanos)));
+                            differences(from, gossip, /* theirs= */ null, nowNanos)));
         }
     }
 
@@ -427,7 +427,14 @@ final class MetadataSync {
         if (!isKnownToAll || swim.someAlive(PUSH_FANOUT + 1).size() > PUSH_FANOUT) {
             for (NodeId peer : swim.someAlive(PUSH_FANOUT)) {
                 Message.CataloguePage page = isOlder(peer) ? OlderCatalogue.pageOf(changes.buckets()) : changes;
-                out.send(peer, message(peer, false, /* answers= */ 0, ringChanged, bucketsChanged ? page : null));
+                out.send(
+                        peer,
+                        message(
+                                peer,
+                                /* withAllMembers= */ false,
+                                /* answers= */ 0,
+                                ringChanged,
+                                bucketsChanged ? page : null));
             }
         }
         pushedRingHash = ringChanged ? ring.tableHash() : pushedRingHash;

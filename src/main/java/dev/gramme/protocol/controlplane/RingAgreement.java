@@ -105,7 +105,7 @@ public final class RingAgreement {
         this.transition = new RingTransition(settings.self(), settings.loops(), noRing, rules);
         this.bridges = persisted == null ? settings.bridges() : persisted.bridges();
         this.staged = persisted == null
-                ? new StagedChanges(0, List.of())
+                ? new StagedChanges(/* base= */ 0, List.of())
                 : new StagedChanges(
                         persisted.table().settled().version(), persisted.table().staged());
         if (persisted != null) {
@@ -161,6 +161,8 @@ public final class RingAgreement {
     /**
      * Whether a member whose table has this digest uses the same ring as this node. It may also have changes that this
      * node can't write to its full disk: they can't take effect without this node, unless they remove it by force.
+     * Without this exception, a node that restarts with a full disk while a change is staged would never match any
+     * member's digest, and would refuse strict requests.
      */
     boolean isConfirmedBy(long hash) {
         if (topology.settled().version() == 0) {

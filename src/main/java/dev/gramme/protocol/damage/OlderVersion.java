@@ -19,7 +19,8 @@ public record OlderVersion(int partition, boolean isTruncated, boolean hasPurged
      * Whether the node goes on with the older version. It never does if the newer one is corrupt: its data is still in
      * the file, where further writes would overwrite it, while a quarantine keeps it. If the file was truncated, the
      * older version may hold deleted values whose tombstones were purged since, and repair would spread them to other
-     * owners. So it is used only if nothing was ever purged, or if there is no other owner.
+     * owners. So it is used only if nothing was ever purged, or if there is no other owner to rebuild it from: a
+     * quarantine would then leave the partition empty.
      *
      * @param saved the ring on this node's disk; null if there is none
      * @param firstReplicas the N that counts without a saved ring

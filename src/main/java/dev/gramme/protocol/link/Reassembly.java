@@ -23,7 +23,10 @@ public final class Reassembly {
     /** Beyond this, the messages whose last fragment came longest ago are dropped. */
     static final long MAX_BYTES = 32 << 20;
 
-    /** Messages up to this size, which covers the pieces of file transfers, are joined in reused buffers. */
+    /**
+     * Messages up to this size, which covers the pieces of file transfers, are joined in reused buffers. That only
+     * saves allocations and a copy.
+     */
     private static final int MAX_BUFFER_BYTES = 9 << 18;
 
     private static final int BUFFERS = 3;
@@ -87,6 +90,7 @@ public final class Reassembly {
         }
         bytes += part.remaining();
         partial.add(part);
+        // Dropping the complete message frees its buffer, but nothing can reuse that before it has been decoded.
         if (partial.bytes == partial.totalBytes) {
             drop(source);
             return joined(partial);

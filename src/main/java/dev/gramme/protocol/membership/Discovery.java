@@ -141,7 +141,7 @@ public final class Discovery {
         // The member is down or cut off, which explains its silence. It is no sign that its answers go astray.
         unanswered.remove(to);
         if (swim.isAlive(to)) {
-            Retry before = retries.getOrDefault(to, new Retry(0, nowNanos));
+            Retry before = retries.getOrDefault(to, new Retry(/* tries= */ 0, nowNanos));
             if (before.tries() < MAX_RETRIES && retries.size() < Members.MAX_MEMBERS) {
                 retries.put(to, new Retry(before.tries() + 1, nowNanos + RETRY_NANOS));
             }

@@ -77,7 +77,7 @@ final class Dissemination {
                 .toList()
                 .forEach(this::remove);
         remove(Subject.of(rumour));
-        put(Subject.of(rumour), new QueuedRumour(rumour, GossipCodec.size(rumour), 0, ++number));
+        put(Subject.of(rumour), new QueuedRumour(rumour, GossipCodec.size(rumour), /* timesSent= */ 0, ++number));
     }
 
     /**

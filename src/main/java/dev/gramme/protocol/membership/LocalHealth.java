@@ -24,7 +24,11 @@ final class LocalHealth {
         score = Math.max(0, score - 1);
     }
 
-    /** @param by the points to add. It is negative if the network has duplicated the nacks of a probe */
+    /**
+     * @param by the points to add. It is negative if the network has duplicated the nacks of a probe, because the
+     * caller subtracts them from the number of members that it asked. The score still stays at 0 or above, or
+     * {@link #stretch} would make the timeouts zero
+     */
     void worsen(int by) {
         score = enabled ? Math.clamp(score + by, 0, MAX) : 0;
     }

@@ -18,7 +18,11 @@ public final class MemberWarnings {
     /** Warnings about more unknown nodes are dropped, because a broken or hostile node can invent ids. */
     private static final int MAX_UNKNOWN_SENDERS = 16;
 
-    /** Begins the warning about a node that this one refuses. */
+    /**
+     * Begins the warning about a node that this one refuses. This and the next three texts are public because
+     * diagnostics recognise the warnings by them, to give the refusal as the cause of an absence, or to report a
+     * duplicate id.
+     */
     public static final String REFUSED = "refused: ";
 
     /** Begins the warning about a node that refuses this one. */

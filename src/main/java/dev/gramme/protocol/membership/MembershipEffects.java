@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The interface through which failure detection ({@link Swim}) and the search for other members ({@link Discovery})
  * send messages, so that they do no I/O themselves. Implementations must not deliver anything before the calling method
- * has returned.
+ * has returned. The callers are in the middle of changing their state, and a reply or a failure would enter them again.
  */
 public interface MembershipEffects {
     /** Sends one message, which may be lost. */
@@ -17,7 +17,9 @@ public interface MembershipEffects {
     /**
      * Introduces this node to another one and asks for the same in return.
      *
-     * @param everything whether to send all that is known of members, or only this node's description of itself
+     * @param everything whether to send all that is known of members, or only this node's description of itself. All of
+     *     it grows with the cluster, so it is sent only if the two tables are known to differ, or a new process has
+     *     taken over an id
      */
     void sync(NodeId to, boolean everything);
 

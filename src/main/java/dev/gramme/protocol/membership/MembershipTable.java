@@ -122,6 +122,8 @@ final class MembershipTable {
                 all.add(accused);
             }
         }
+        // An accusation may have overtaken its member's descriptor. It is passed on too, because the receiver may have
+        // that descriptor, and would otherwise take the member for alive.
         accusations.values().stream()
                 .filter(accused -> !descriptors.containsKey(accused.member()))
                 .forEach(all::add);

@@ -26,6 +26,8 @@ final class ProbeOrder {
 
     void add(NodeId id) {
         int place = random.nextInt(order.size() + 1);
+        // An insertion or removal before the cursor shifts the rest of the round. The cursor moves along, or a member
+        // would be probed twice or skipped.
         order.add(place, id);
         if (place < next) {
             next++;

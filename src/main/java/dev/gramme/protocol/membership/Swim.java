@@ -82,7 +82,8 @@ public final class Swim {
         health = new LocalHealth(timings);
         members = new Members(localDescriptor, timings, health, random.split(), nowNanos);
         gossipSender = new GossipSender(members, out, timings.lifeguard());
-        // The probes' numbers begin at 40 bits from the boot id, far below those that callers of ping() use.
+        // The probes' numbers begin below 2^40, at a point that depends on the boot id, so that acks for an earlier
+        // process match no probe. Callers of ping() use numbers from 2^62.
         probes = new MemberProbes(
                 timings, health, MembershipTable.mix(localDescriptor.bootId()) >>> 24, members, gossipSender);
         duplicateIdResolver = new DuplicateIdResolver(timings, members, probes, gossipSender, out);
@@ -185,6 +186,7 @@ public final class Swim {
                 && !probes.isProbing(id, /* reachabilityOnly= */ true);
     }
 
+    /** Whether the member may be probed. One that is still connecting would be suspected for no fault. */
     private boolean isProbed(NodeId id) {
         return members.isAlive(id) && !members.reachability().peer(id).isConnecting(nowNanos);
     }
@@ -283,7 +285,7 @@ public final class Swim {
     /**
      * Sends a ping outside failure detection.
      *
-     * @param sequence a number that no probe uses
+     * @param sequence at least 2^62, so that the ack is not taken for that of a probe
      */
     public void ping(NodeId to, long sequence) {
         gossipSender.ping(to, sequence);
@@ -358,8 +360,8 @@ public final class Swim {
                 && nowNanos >= nextExchangeNanos
                 && nowNanos - members.changedNanos() >= QUIET_NANOS) {
             // The member tables differ although no rumour has changed ours for a while, so one was lost: exchange them
-            // whole. Only such a sync restarts the timer. If a member with the same digest did too, two halves of a
-            // cluster, each in agreement with itself, would never tell each other.
+            // whole. Only such a sync restarts the timer. If messages with an equal digest restarted it, two halves of
+            // a cluster that each agree internally would put off their sync for ever.
             nextExchangeNanos = nowNanos + Timings.nanos(timings.exchangeMillis());
             out.sync(from, /* everything= */ true);
         }
@@ -402,7 +404,11 @@ public final class Swim {
         }
     }
 
-    /** Handles a message that could not be sent. Unlike a missing answer, that is evidence at once. */
+    /**
+     * Handles a message that could not be sent. Unlike a missing answer, that is evidence at once. A failed sync is
+     * not, because its receiver may have just introduced itself and have no connection yet: {@link Discovery} repeats
+     * it. The other ignored failures are left to the regular probes.
+     */
     public void undeliverable(NodeId to, Message.Control message) {
         switch (message) {
             case Message.Ping ping -> {

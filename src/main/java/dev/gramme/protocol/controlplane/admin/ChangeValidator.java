@@ -265,8 +265,13 @@ final class ChangeValidator {
     String remedyForAbsent(NodeId node, List<StagedChange> planned) {
         List<StagedChange> others =
                 planned.stream().filter(other -> !other.node().equals(node)).toList();
-        StagedChange eviction =
-                new StagedChange(node, 0, topology.settled().version(), StagedChange.Kind.EVICT, 0, null);
+        StagedChange eviction = new StagedChange(
+                node,
+                /* number= */ 0,
+                topology.settled().version(),
+                StagedChange.Kind.EVICT,
+                /* weight= */ 0,
+                /* successor= */ null);
         boolean mayEvict = remedies().mayGoOnWithout(node)
                 && rejectionOfEvict(eviction, others).isEmpty();
         return (mayEvict ? "evict it with `gramme cluster evict " + node + "`, or " : "")

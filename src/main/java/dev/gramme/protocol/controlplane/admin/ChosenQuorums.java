@@ -29,7 +29,7 @@ final class ChosenQuorums {
     }
 
     static List<String> warnings(Catalogue buckets, Ring before, Ring after) {
-        List<String> chosen = before.replicas() == after.replicas() ? List.of() : above(buckets, 0);
+        List<String> chosen = before.replicas() == after.replicas() ? List.of() : above(buckets, /* limit= */ 0);
         return chosen.isEmpty()
                 ? List.of()
                 : List.of("the quorums of " + inWords(chosen) + " were set explicitly and do not follow N. Strict reads"

@@ -99,7 +99,11 @@ public final class ClusterAdmin {
         };
     }
 
-    /** Whether this node has lost its disk during a transition, and another member knows better how far that is. */
+    /**
+     * Whether this node has lost its disk during a transition, and another member knows better how far that is. This
+     * node only assumes a lock, so it would refuse to cancel or alter a change that no member may have locked. If all
+     * others are down, it takes commands after all, or the operator could not exclude them.
+     */
     private boolean shouldAskAnotherMember() {
         Proposal mine = transition.proposal();
         return mine != null
@@ -308,7 +312,7 @@ public final class ClusterAdmin {
                     + " is about to complete and can't be cancelled any more: once it has, plan the opposite change");
         }
         unstage.run();
-        propose.accept(new Proposal(nextNumber(), self, mine.base(), null, new TreeSet<>()));
+        propose.accept(new Proposal(nextNumber(), self, mine.base(), /* target= */ null, new TreeSet<>()));
         return ClusterCommandOutcome.DONE;
     }
 

@@ -91,7 +91,8 @@ public sealed interface ClusterCommand {
      * itself when the change can't finish, or is no longer wanted.
      *
      * @param reason completes "withdrawn, because"
-     * @param unstaged the nodes whose staged join or eviction has lost its purpose
+     * @param unstaged the nodes whose staged join or eviction has lost its purpose, such as a member that is back.
+     *     These are cancelled too, or an operator's next commit could start them again
      */
     record Withdraw(Proposal.Id proposal, String reason, List<NodeId> unstaged) implements ClusterCommand {}
 

@@ -6,8 +6,9 @@ package dev.gramme.protocol.controlplane.admin;
  * @param partitions how many it gains
  * @param bytes their size
  * @param missingBytes the part of them that it does not hold yet
- * @param largestMissingBytes the most that it lacks of one partition. A file that is being copied takes space before it
- *     counts as held, so a check of the free space leaves this much out
+ * @param largestMissingBytes the most that it lacks of one partition. A file that is being copied has lowered the free
+ *     space already, but still counts as missing. The check during the copying subtracts this, or it would count that
+ *     file twice, and withdraw a change that fits
  * @param largestBytes the size of the largest partition that it owns in either ring. It must keep that much free to
  *     rewrite the partition's file
  */

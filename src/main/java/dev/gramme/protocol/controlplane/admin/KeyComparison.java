@@ -9,7 +9,9 @@ import java.util.List;
  * keys, so that a revoked key can't be used at a node that has missed the revocation.
  *
  * @param isMajority whether most members have the same keys, or an operator has declared most of them permanently gone
- * @param others the members that have other keys or have not answered, in order of id
+ * @param others the members that have other keys or have not answered, in order of id. Operators are told that these
+ *     may have missed a change of the keys. The digest covers the catalogue too, so these are also the members that may
+ *     not know that a bucket has become strong
  */
 public record KeyComparison(boolean isMajority, List<NodeId> others) {
     public KeyComparison {

@@ -34,12 +34,12 @@ public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<N
             long bytes = largestReplica < 0 ? averageBytes : largestReplica;
             for (NodeId owner : before.owners(partition)) {
                 // A present owner receives nothing of this partition, but it may be the owner's largest.
-                intakes.merge(owner, new Intake(0, 0, 0, 0, bytes), Intake::plus);
+                intakes.merge(owner, new Intake(0, 0, 0, 0, /* largestBytes= */ bytes), Intake::plus);
             }
             for (NodeId owner : after.owners(partition)) {
                 if (!before.owns(owner, partition)) {
                     long missing = bytes - Math.clamp(heldBytes(owner, partition), 0, bytes);
-                    intakes.merge(owner, new Intake(1, bytes, missing, missing, bytes), Intake::plus);
+                    intakes.merge(owner, new Intake(/* partitions= */ 1, bytes, missing, missing, bytes), Intake::plus);
                 }
             }
         }
@@ -68,7 +68,11 @@ public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<N
         return places == 0 ? 0 : Math.ceilDiv(bytes, places);
     }
 
-    /** Returns the members that have lost data of which {@code absent} may hold the last copy. */
+    /**
+     * Returns the members that have lost data of which {@code absent} may hold the last copy. They send no such
+     * partition until they have compared it with all its owners, so an eviction of {@code absent} would wait for the
+     * very member that it evicts.
+     */
     public List<NodeId> rebuildingFrom(NodeId absent, Ring ring) {
         return reports.keySet().stream()
                 .filter(node -> !node.equals(absent))

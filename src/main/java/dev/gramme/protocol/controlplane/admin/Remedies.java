@@ -25,6 +25,10 @@ record Remedies(Topology topology, Predicate<NodeId> isDown) {
                 : startOrRemove(member);
     }
 
+    /**
+     * Whether to advise evicting or replacing the member. A node that reaches no majority may itself be cut off, and
+     * would advise giving up a healthy member that still serves clients.
+     */
     boolean mayGoOnWithout(NodeId member) {
         return isDown.test(member) && RemovalAdvice.reachesMajority(topology, isDown);
     }

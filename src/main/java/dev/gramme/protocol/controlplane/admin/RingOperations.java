@@ -112,6 +112,8 @@ public final class RingOperations {
             SortedMap<NodeId, TransitionProgress> progress,
             SortedMap<NodeId, Liveness> liveness,
             List<String> missingZones) {
+        // Operators are told of a rival only while a lock keeps this node from switching to it. Its committer would
+        // otherwise not learn why the other change goes on.
         Proposal waiting = transition.isLocked() ? rival : null;
         List<String> waitingFor = new ArrayList<>();
         if (!error.isEmpty()) {

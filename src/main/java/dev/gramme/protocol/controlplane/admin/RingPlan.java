@@ -16,7 +16,7 @@ import java.util.SortedSet;
  *     them
  * @param shares the partitions of each member of either ring, in order of id
  * @param moves the number of replicas of partitions that go to a new owner
- * @param leastMoves the fewest moves of any ring with these shares
+ * @param leastMoves the fewest moves of any ring with these shares; shown to operators for comparison
  * @param bytesToMove an estimate of the data that moves, from what the members hold now
  * @param warnings what the plan costs in safety, one line each, such as partitions with fewer than N owners or in fewer
  *     zones than possible
@@ -38,7 +38,8 @@ public record RingPlan(
      * @param after partitions owned afterwards; 0 for a node that leaves
      * @param gains partitions to receive
      * @param bytesToReceive the size of these partitions, about
-     * @param largestPartitionBytes the size of the largest partition that it owns in either ring; 0 if it gains none
+     * @param largestPartitionBytes the size of the largest partition that it owns in either ring; 0 if it gains none.
+     *     The check of its free space reserves that much, for rewriting the partition's file
      */
     public record Share(
             NodeId id,

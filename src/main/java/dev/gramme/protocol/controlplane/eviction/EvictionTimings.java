@@ -20,7 +20,8 @@ public record EvictionTimings(Duration evictAfter, Duration rejoinAfter) {
 
     /**
      * How long an evicted member must be up before it rejoins, so that one that keeps failing does not move data back
-     * and forth.
+     * and forth. This node may have no {@code evictAfter} although others have evicted the member automatically. It
+     * then uses {@code rejoinAfter}, because a period of zero would let the member in at once.
      */
     Duration probation(Eviction eviction) {
         return eviction.isAutomatic() && evicts() ? evictAfter : rejoinAfter;

@@ -122,6 +122,8 @@ public final class Evictor {
         EvictionRules rules = rules(cluster, storage);
         switch (poll) {
             case Message.EvictionQuestion asked -> {
+                // Only the proposer learns why its last poll failed. It passes that on, so that operators see the
+                // reason in every node's status.
                 obstacle = asked.obstacle();
                 effects.add(new ControlEffect.Send(from, answer(asked, rules)));
             }
@@ -161,7 +163,10 @@ public final class Evictor {
         StagedChange.Kind kind = status.stage() == Stage.DUE ? StagedChange.Kind.EVICT : StagedChange.Kind.JOIN;
         long base = asked.ringVersion();
         requested = new ClusterCommand.Follow(
-                base, List.of(new StagedChange(asked.member(), 0, base, kind, 0, null)), freeBytes);
+                base,
+                List.of(new StagedChange(
+                        asked.member(), /* number= */ 0, base, kind, /* weight= */ 0, /* successor= */ null)),
+                freeBytes);
         nextNanos = nowNanos + RETRY_NANOS;
         effects.add(new ControlEffect.ChangeRing(requested));
     }

@@ -29,6 +29,8 @@ final class LivenessTimers {
         for (NodeId node : cluster.topology().membersAndEvicted()) {
             long bootId =
                     cluster.descriptors().get(node) instanceof MemberDescriptor descriptor ? descriptor.bootId() : 0;
+            // A member may restart so quickly that it is never seen down. Its new boot id starts the timer again, or an
+            // evicted member that keeps crashing would pass for stable, and rejoin.
             intervals.merge(
                     node,
                     new Interval(cluster.isDown(node), bootId, atNanos),
@@ -40,7 +42,10 @@ final class LivenessTimers {
         return intervals.get(node) instanceof Interval interval && interval.isDown && hasLasted(interval, period);
     }
 
-    /** As {@link #hasBeenDown}, but regardless of ring changes. */
+    /**
+     * As {@link #hasBeenDown}, but regardless of ring changes. It serves the status, which would otherwise stop showing
+     * a member as due whenever its eviction is withdrawn.
+     */
     boolean hasBeenAway(NodeId node, Duration period) {
         return intervals.get(node) instanceof Interval interval
                 && interval.isDown

@@ -19,7 +19,9 @@ import java.util.Optional;
  *     it may stop
  * @param stalledLeaves the surplus pods that are down but still in the ring. They can't hand off their data, and
  *     Kubernetes does not start them again, so an operator must act
- * @param readyObstacle why a pod that has just started must not become ready; empty if it may
+ * @param readyObstacle why a pod that has just started must not become ready; empty if it may. It is set if the stalled
+ *     leaves have taken a majority with them, as after a start with too few pods. Requests then fail, and ready pods
+ *     would hide that from the operator
  */
 public record FollowDecision(
         RingStep ring,

@@ -49,6 +49,11 @@ final class FollowTimers {
         }
     }
 
+    /**
+     * Notes how far the nodes are with a ring change. If the set is scaled to 0 during one, the pods keep running to
+     * finish it. They give up once this has stayed the same for the timeout, or a stuck change would keep them from
+     * stopping.
+     */
     void progressed(List<TransitionProgress> ofNodes, long nowNanos) {
         if (!ofNodes.equals(progress)) {
             progress = ofNodes;

@@ -49,7 +49,8 @@ public record KnownCluster(
     }
 
     /**
-     * Whether a node is up and has not decided to stop.
+     * Whether a node is up and has not decided to stop. Gossip still shows a pod as up for a moment after that
+     * decision. Another owner that relied on gossip would stop too, and take a second replica away.
      *
      * @param answer its answer to the latest poll; null if there was none, which is excused only for an older version
      */

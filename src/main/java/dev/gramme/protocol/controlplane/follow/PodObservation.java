@@ -8,9 +8,10 @@ package dev.gramme.protocol.controlplane.follow;
  * @param size the number of pods that the StatefulSet asks for, as the pod has just read it
  * @param isTerminating whether the pod had received SIGTERM before it read {@code size}. Only a size that was read
  *     afterwards tells a scale-down from a restart
- * @param isComplete whether it is in the ring, and is not rebuilding a lost disk
+ * @param isComplete whether it is in the ring, and is not rebuilding a lost disk. A rebuild needs all other owners, so
+ *     they delay their restarts meanwhile, and no resize begins
  * @param isEmpty whether it has nothing left to hand off: no keys, no hints, and no writes that a change stream has yet
- *     to publish
+ *     to publish. A surplus pod must not stop before that, because nothing starts it again
  * @param freeBytes the free space on its disk
  */
 public record PodObservation(

@@ -188,17 +188,42 @@ final class ResizeRules {
         if (situation.elapsed().areZonesStable()) {
             movedPods(situation.pods(), situation.cluster())
                     .forEach((pod, zone) -> changes.put(
-                            pod, new StagedChange(pod, 0, ring.version(), StagedChange.Kind.ZONE, 0, null, zone, 0)));
+                            pod,
+                            new StagedChange(
+                                    pod,
+                                    /* number= */ 0,
+                                    ring.version(),
+                                    StagedChange.Kind.ZONE,
+                                    /* weight= */ 0,
+                                    /* successor= */ null,
+                                    zone,
+                                    /* replicas= */ 0)));
         }
         for (NodeId pod : situation.pods().wanted(situation.size())) {
             // An evicted pod rejoins by the rules of evictions.
             if (!ring.lists(pod)) {
-                changes.put(pod, new StagedChange(pod, 0, ring.version(), StagedChange.Kind.JOIN, 0, null));
+                changes.put(
+                        pod,
+                        new StagedChange(
+                                pod,
+                                /* number= */ 0,
+                                ring.version(),
+                                StagedChange.Kind.JOIN,
+                                /* weight= */ 0,
+                                /* successor= */ null));
             }
         }
         for (NodeId member : ring.memberIds()) {
             if (situation.pods().isSurplus(member, situation.size())) {
-                changes.put(member, new StagedChange(member, 0, ring.version(), StagedChange.Kind.LEAVE, 0, null));
+                changes.put(
+                        member,
+                        new StagedChange(
+                                member,
+                                /* number= */ 0,
+                                ring.version(),
+                                StagedChange.Kind.LEAVE,
+                                /* weight= */ 0,
+                                /* successor= */ null));
             }
         }
         if (situation.dueReplicas() != ring.replicas()) {

@@ -23,6 +23,10 @@ public sealed interface RingStep {
     /** Start these joins, leaves and changes of zones and of N, as if an operator had committed them. */
     record Commit(ClusterCommand.Follow command) implements RingStep {}
 
-    /** Withdraw the change in progress, because it adds pods that are no longer wanted. */
+    /**
+     * Withdraw the change in progress, because it adds pods that are no longer wanted. The set was scaled down again
+     * while they were joining. They would only have to leave again, and if one has stopped already, the change would
+     * never end.
+     */
     record Withdraw(ClusterCommand.Withdraw command) implements RingStep {}
 }

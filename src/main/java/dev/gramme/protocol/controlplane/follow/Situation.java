@@ -57,7 +57,11 @@ record Situation(
                 : answer.size() == size;
     }
 
-    /** The smallest size that leaves the ring with N members, counting those that are no pods of this set. */
+    /**
+     * The smallest size that leaves the ring with N members, counting those that are no pods of this set. A smaller one
+     * is refused as a mistake. Of the present and the next N, the lower counts: if an operator lowers N and the size
+     * together, the old N must not block that, and a higher N does not bind before the ring has it.
+     */
     int leastSize() {
         return Math.max(1, Math.min(dueReplicas(), topology().latest().replicas()) - membersOfOtherSets());
     }

@@ -53,8 +53,12 @@ public final class SizeFollower {
     private final SortedSet<NodeId> rivals = new TreeSet<>();
 
     /** Until the first observation, this pod is not terminating, and claims neither complete nor empty storage. */
-    private PodObservation own =
-            new PodObservation(WantedSize.unreadable("the node is starting"), false, false, false, 0);
+    private PodObservation own = new PodObservation(
+            WantedSize.unreadable("the node is starting"),
+            /* isTerminating= */ false,
+            /* isComplete= */ false,
+            /* isEmpty= */ false,
+            /* freeBytes= */ 0);
 
     private PodStatus.Stage stage = PodStatus.Stage.RUNNING;
 
@@ -83,7 +87,13 @@ public final class SizeFollower {
         return new Message.PodPoll(
                 question.round(),
                 /* isAnswer= */ true,
-                new PodStatus(PodStatus.UNKNOWN_SIZE, PodStatus.Stage.RUNNING, hasRing, hasRing, Long.MAX_VALUE, 0));
+                new PodStatus(
+                        PodStatus.UNKNOWN_SIZE,
+                        PodStatus.Stage.RUNNING,
+                        hasRing,
+                        /* isComplete= */ hasRing,
+                        /* freeBytes= */ Long.MAX_VALUE,
+                        /* wantedReplicas= */ 0));
     }
 
     public void observed(PodObservation observation, KnownCluster cluster, long nowNanos, Out out) {

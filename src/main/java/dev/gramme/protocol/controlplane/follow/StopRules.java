@@ -24,6 +24,8 @@ final class StopRules {
     /** Returns what the node waits for; empty if it may stop. */
     static Optional<Rejection> obstacle(Situation situation) {
         if (isWholeSetStopping(situation)) {
+            // All pods go, so nobody would take data or a turn to restart. Only a set that was scaled to 0 first
+            // finishes a ring change; one that seems to be uninstalled stops at once.
             return situation.size() == 0 && canFinishChange(situation)
                     ? Rejection.of("the ring change in progress must complete first")
                     : Optional.empty();

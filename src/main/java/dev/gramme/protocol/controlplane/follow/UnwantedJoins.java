@@ -20,7 +20,10 @@ final class UnwantedJoins {
 
     private UnwantedJoins() {}
 
-    /** Empty if the change can't be withdrawn any more, or if an operator is removing members with it. */
+    /**
+     * Empty if the change can't be withdrawn any more, or if an operator is removing members with it. A withdrawal
+     * would cancel that forced removal too, and leave the dead members in the ring.
+     */
     static List<NodeId> in(Situation situation) {
         Topology topology = situation.topology();
         Proposal proposal = topology.proposal();

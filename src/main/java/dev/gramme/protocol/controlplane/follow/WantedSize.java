@@ -9,7 +9,9 @@ import dev.gramme.protocol.message.cluster.PodStatus;
  *
  * @param pods 0 if the StatefulSet is gone; {@link PodStatus#UNKNOWN_SIZE} if the attempt failed
  * @param failure why the attempt failed and what an operator can do; empty if it succeeded
- * @param isDenied whether it failed for lack of permission, which is also how an uninstalled StatefulSet can look
+ * @param isDenied whether it failed for lack of permission, which is also how an uninstalled StatefulSet can look: the
+ *     uninstall deletes the permission too. If no other pod is running either, a terminating pod then stops, instead of
+ *     waiting for a size that it will never read
  */
 public record WantedSize(int pods, String failure, boolean isDenied) {
     public static WantedSize of(int pods) {

@@ -126,10 +126,13 @@ public final class MemberAdmission {
         return isJoining.getAsBoolean()
                 ? Optional.empty()
                 : rules.rejection(sender, theirs, () -> {
+                    // The sender may have a ring that was made while this node was away. Nodes that are not admitted
+                    // yet count as witnesses too, unless their directories are foreign: a node that has just started
+                    // has admitted nobody, and could otherwise never collect any.
                     List<Witness> witnesses = new ArrayList<>(List.of(witness(sender, theirs)));
                     admitted()
                             .forEach(descriptor -> witnesses.add(new Witness(
-                                    descriptor.id(), descriptor.progress().settled(), false)));
+                                    descriptor.id(), descriptor.progress().settled(), /* isBacked= */ false)));
                     callers.all()
                             .filter(caller -> rules.rejectionOfIdentity(caller.descriptor(), caller.identityReport())
                                     .isEmpty())
@@ -161,9 +164,20 @@ public final class MemberAdmission {
         // A node that is about to give up its ring reports none, or the cluster that it joins would refuse it as
         // foreign.
         IdentityReport own = isJoining.getAsBoolean()
-                ? new IdentityReport(0, 0, 0, EnumSet.noneOf(Fact.class), 0, "")
+                ? new IdentityReport(
+                        /* clusterId= */ 0,
+                        /* ringVersion= */ 0,
+                        /* ringHash= */ 0,
+                        EnumSet.noneOf(Fact.class),
+                        /* judgedBootId= */ 0,
+                        /* rejection= */ "")
                 : new IdentityReport(
-                        clusterId.announced(), settled.version(), settled.hash(), facts(settled, to.id()), 0, "");
+                        clusterId.announced(),
+                        settled.version(),
+                        settled.hash(),
+                        facts(settled, to.id()),
+                        /* judgedBootId= */ 0,
+                        /* rejection= */ "");
         Caller caller = callers.of(to.bootId());
         if (caller != null) {
             return own.judging(

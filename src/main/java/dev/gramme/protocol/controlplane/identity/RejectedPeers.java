@@ -9,12 +9,13 @@ import java.util.SortedMap;
  * The nodes that this one refuses, or is refused by, because their data directories do not belong together.
  *
  * @param reasons by node, for operators
- * @param isShutOut whether this node seems to be the one that does not belong: it refuses a member of its ring or
- *     is refused by one, and no majority has admitted it
+ * @param isShutOut whether this node seems to be the one that does not belong: it refuses a member of its ring or is
+ *     refused by one, and no majority has admitted it. It then fails its readiness check, so that clients are not sent
+ *     to foreign data, and ignores nodes without a ring, which would adopt its own
  */
 public record RejectedPeers(SortedMap<NodeId, String> reasons, boolean isShutOut) {
 
-    public static final RejectedPeers NONE = new RejectedPeers(Collections.emptySortedMap(), false);
+    public static final RejectedPeers NONE = new RejectedPeers(Collections.emptySortedMap(), /* isShutOut= */ false);
 
     /** Returns the cause and the remedy in one line. */
     public Optional<String> problem() {

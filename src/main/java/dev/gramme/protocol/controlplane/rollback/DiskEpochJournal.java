@@ -90,7 +90,11 @@ final class DiskEpochJournal {
         }
     }
 
-    /** A member has announced this format. If it has gone back to an older version, an epoch may never follow. */
+    /**
+     * A member has announced this format. If it has gone back to an older version, an epoch may never follow. The saved
+     * format is lowered now. Otherwise a later start of this node could take the absent member for new, and allow
+     * features that keep it from returning.
+     */
     void limitFormat(NodeId member, int format) {
         if (latest.ofMembers().containsKey(member) && format < latest.formatOf(member)) {
             change(latest.with(member, latest.of(member), format), /* isUrgent= */ true);

@@ -40,7 +40,11 @@ final class DiskEpochWitness {
         return heard != null && heard.isSaved() && heard.remembered().bootId() == bootId;
     }
 
-    /** Whether the process that has answered is the one that made the epoch, and has not forgotten this node. */
+    /**
+     * Whether the process that has answered is the one that made the epoch, and has not forgotten this node. Only such
+     * a witness lets this node resume its actor. One that has restarted may have been restored from a snapshot along
+     * with this node, so that neither knows of the dots used since.
+     */
     boolean hasWatchedSince(DiskEpoch epoch) {
         return heard != null && knewEarlierBoot && heard.bootId() == epoch.bootId();
     }

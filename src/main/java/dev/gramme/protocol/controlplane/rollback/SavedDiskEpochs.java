@@ -19,7 +19,8 @@ import java.util.TreeMap;
  * @param own the last epoch of each of its boots in the current generation, the oldest first
  * @param ofMembers the latest epoch of each other member
  * @param formats the newest message format of each member when it made that epoch, or an older one that it has
- *     announced since; none in the file of version 0.6
+ *     announced since; none in the file of version 0.6. Without them, a member that has been down since before this
+ *     node started would count as old, and block every feature that needs a newer format
  */
 public record SavedDiskEpochs(
         List<DiskEpoch> own, SortedMap<NodeId, DiskEpoch> ofMembers, SortedMap<NodeId, Integer> formats) {

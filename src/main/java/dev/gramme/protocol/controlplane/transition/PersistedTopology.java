@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * @param phase this node's phase with the proposal of {@code table}; null if it has not reached the first
  * @param received the partitions that this node has finished copying for the proposal; callers must not modify it
  * @param bridges the last known addresses of the other members, by id: the nodes to ask after a restart
- * @param lineage 0 if it is not known
+ * @param lineage a hash of the cluster's first ring, by which other clusters' rings are refused; 0 if it is not known
  * @param isLockAssumed whether this node adopted the proposal with an empty disk. It may have been LOCKED before, so it
- *     behaves as if it were
+ *     behaves as if it were. If a restart forgot that, the node could leave for a rival proposal while others already
+ *     read from the new owners of this one
  */
 public record PersistedTopology(
         RingSnapshot table,
@@ -45,7 +46,10 @@ public record PersistedTopology(
         return new PersistedTopology(table, phase, received, others, lineage, isLockAssumed, identity);
     }
 
-    /** The same ring for a clone of the cluster, whose members must find each other and agree on an id anew. */
+    /**
+     * The same ring for a clone of the cluster, whose members must find each other and agree on an id anew. With the
+     * old addresses and id, they would dial the original cluster, and pass for its members.
+     */
     public PersistedTopology ofClone() {
         return new PersistedTopology(
                 table, phase, received, new TreeMap<>(), lineage, isLockAssumed, identity.withId(0));

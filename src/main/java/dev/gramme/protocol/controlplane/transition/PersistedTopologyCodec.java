@@ -110,7 +110,7 @@ public final class PersistedTopologyCodec {
         long id = in.int64("a cluster id");
         boolean predatesIds = in.flag("predates ids");
         SortedMap<Long, Long> rings = new TreeMap<>();
-        for (int left = in.items("past rings", 1 + Long.BYTES); left > 0; left--) {
+        for (int left = in.items("past rings", /* leastBytesEach= */ 1 + Long.BYTES); left > 0; left--) {
             rings.put(in.varint("version of a ring"), in.int64("hash of a ring"));
         }
         return new ClusterIdentity(id, predatesIds, rings);
@@ -119,6 +119,8 @@ public final class PersistedTopologyCodec {
     private static BitSet readReceived(ByteReader in, Ring settled) {
         Bytes set = in.bytes("received partitions");
         BitSet received = BitSet.valueOf(set.array());
+        // The encoder writes no partition beyond the ring, and no trailing zero byte, which the second test finds.
+        // Either means that the bytes are damaged.
         if (received.length() > settled.partitions() || received.toByteArray().length != set.size()) {
             throw in.malformed("received partitions of a ring of " + settled.partitions());
         }

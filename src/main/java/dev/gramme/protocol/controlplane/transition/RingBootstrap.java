@@ -117,7 +117,7 @@ public final class RingBootstrap {
         staged.rebase(ring.version());
         wantsToJoin &= !ring.members().containsKey(self);
         if (wantsToJoin) {
-            staged.stage(StagedChange.Kind.JOIN, self, 0, null);
+            staged.stage(StagedChange.Kind.JOIN, self, /* weight= */ 0, /* successor= */ null);
         }
     }
 

@@ -40,13 +40,16 @@ public final class RingGossip {
             hash = 31 * hash + change.weight();
             hash = 31 * hash
                     + (change.successor() == null ? 0 : change.successor().hashCode());
-            // Both are 0 in the changes that older versions know, so these compute the same hash.
+            // The changes that older versions know have an empty zone and no N. These add 0, so the hashes match.
             hash += change.zone().hashCode() + (long) change.replicas();
         }
         return hash;
     }
 
-    /** Whether {@code table} has the same settled ring and the same proposal as {@code transition}. */
+    /**
+     * Whether {@code table} has the same settled ring and the same proposal as {@code transition}. It is asked of the
+     * table on the disk, because the data planes may use a topology only once a crash can't undo it.
+     */
     public static boolean matches(RingSnapshot table, RingTransition transition) {
         Proposal persisted = table.proposal();
         Proposal mine = transition.proposal();
@@ -80,7 +83,7 @@ public final class RingGossip {
     }
 
     /**
-     * The stored lineage. If a version without lineages stored the ring, it follows from the first ring, or is unknown
+     * The stored lineage. If a release without lineages stored the ring, it follows from the first ring, or is unknown
      * (0) if that ring is gone.
      */
     public static long lineage(PersistedTopology persisted) {
@@ -95,8 +98,8 @@ public final class RingGossip {
      * Why the two can't be rings of one cluster: they descend from different first rings, or have no member in common.
      * Empty if they can.
      *
-     * <p>Members are replaced one by one. So a node that finds no common member was away while all members were
-     * replaced, and an operator has removed it.
+     * <p>Members are replaced one by one. So even within one cluster, a node finds no common member only if an operator
+     * has removed it, and all others were replaced while it was away. It is refused too.
      *
      * @param lineage of this node's ring; 0 if it is not known
      * @param theirLineage of the other ring; 0 if it is not known
@@ -111,6 +114,9 @@ public final class RingGossip {
         // differ, which RingAdoption reports with a more helpful text.
         boolean first = other.version() == 1 && mine.version() == 1;
         boolean isOtherLineage = !first && lineage != 0 && theirLineage != 0 && lineage != theirLineage;
+        // Unlike memberIds(), lists() includes a ring's evicted member. The only common node may be a member of one
+        // ring and evicted in the other, and either ring can be the later one. So both directions are tested, or that
+        // node would be taken for a stranger when it returns.
         if (!isOtherLineage
                 && (ours.stream().anyMatch(other::lists) || theirs.stream().anyMatch(mine::lists))) {
             return Optional.empty();
@@ -126,7 +132,7 @@ public final class RingGossip {
 
     /**
      * The addresses of the other members: as they published them, or else as they were before. Returns {@code before}
-     * if none is known.
+     * if none is known, so that a node that has no ring yet keeps the configured addresses for its first one.
      */
     public static SortedMap<NodeId, String> bridges(
             Collection<NodeId> members,

@@ -72,8 +72,9 @@ public final class RingTransition {
     /**
      * Continues where this node was when its process ended.
      *
-     * <p>No request of its data planes is left. But if the node was not PREPARED, it had not yet learned which
-     * tombstones were purged. So its data planes must report once more that they are ready for the proposal.
+     * <p>No request of its data planes is left. But if the node was not PREPARED, it may not have learned yet which
+     * tombstones were purged, and until then it refuses writes as a new owner. A new epoch makes it wait for the data
+     * planes to report that, instead of becoming PREPARED at once.
      */
     public void resume(PersistedTopology persisted) {
         settled = persisted.table().settled();
@@ -201,7 +202,10 @@ public final class RingTransition {
         }
     }
 
-    /** Keeps all members from locking this proposal; null to hold none back. */
+    /**
+     * Keeps all members from locking this proposal; null to hold none back. The proposer of an automatic change does so
+     * until the data is known to fit, because a locked change can't be withdrawn.
+     */
     public void holdBack(Proposal.@Nullable Id change) {
         heldBack = change;
     }
@@ -288,7 +292,14 @@ public final class RingTransition {
     private Topology snapshot() {
         boolean changing = proposal != null && !proposal.isWithdrawal();
         if (!changing) {
-            return new Topology(epoch, settled, null, null, false, received(), false);
+            return new Topology(
+                    epoch,
+                    settled,
+                    /* proposal= */ null,
+                    /* phase= */ null,
+                    /* transferring= */ false,
+                    received(),
+                    /* isPhaseForgotten= */ false);
         }
         // Reads switch to the new owners before this node has reached READY, which waits for the earlier reads.
         Phase phaseForRouting = isReadingNew ? Phase.READY : phase;

@@ -52,7 +52,7 @@ public final class StagedChanges {
 
     /** Replaces what was staged for the node. */
     public void stage(StagedChange.Kind kind, NodeId node, int weight, @Nullable NodeId successor) {
-        stage(new StagedChange(node, 0, base, kind, weight, successor));
+        stage(new StagedChange(node, /* number= */ 0, base, kind, weight, successor));
     }
 
     /** Replaces what was staged for the node of this change, which gets the next number. */
@@ -75,7 +75,7 @@ public final class StagedChanges {
     /** The same for some of the changes. */
     public boolean cancel(Predicate<StagedChange> isVoid) {
         List<StagedChange> wanted = wanted().stream().filter(isVoid).toList();
-        wanted.forEach(change -> stage(StagedChange.Kind.NONE, change.node(), 0, null));
+        wanted.forEach(change -> stage(StagedChange.Kind.NONE, change.node(), /* weight= */ 0, /* successor= */ null));
         return !wanted.isEmpty();
     }
 

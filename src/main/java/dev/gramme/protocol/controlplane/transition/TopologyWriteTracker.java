@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
  * <p>This class does no I/O. {@link #nextWrite} hands out one write at a time, always of the newest state, and
  * {@link #persisted} takes its result. A failed write is repeated after a second, or when the disk has room again.
  *
- * <p>A write can also mark the node's data as incomplete, up to a given epoch.
+ * <p>A write can also mark the node's data as incomplete, up to a given epoch. That is needed when a member's ring
+ * shows that this node has lost its disk, or was removed by force. The mark is stored before that ring: after a crash
+ * the ring would reveal nothing any more, and the partitions would pass for complete.
  */
 public final class TopologyWriteTracker {
     static final int RETRY_MILLIS = 1_000;
@@ -26,7 +28,10 @@ public final class TopologyWriteTracker {
     private String error = "";
     private long failedNanos;
     private boolean isBackingOff;
-    /** False after {@link #assumeDurable}, until a write has succeeded. */
+    /**
+     * False after {@link #assumeDurable}, until a write has succeeded. Otherwise that topology would equal
+     * {@link #durable}, and never be written.
+     */
     private boolean isDurableWritten = true;
     /** If not 0, everything that topologies before this epoch held is lost, and the disk does not say so yet. */
     private long incompleteBefore;

@@ -18,13 +18,17 @@ import java.util.stream.IntStream;
  *
  * <p>A node that is configured alone and finds its disk empty starts a cluster. If it was wiped while others were
  * joining, they still use the same first ring. Then only the transition in progress shows that this node had a part in
- * it. If the others had joined already, their ring shows it ({@link RingAdoption}).
+ * it. If that went unnoticed, the joining nodes would copy its empty partitions as complete. If the others had joined
+ * already, their ring shows it ({@link RingAdoption}).
  */
 public final class WipedFirstNode {
     private final NodeId self;
     /** This node has started a cluster and has heard of no other node since. */
     private boolean isAlone;
-    /** Nodes that had a ring before this node told anybody of the one that it started. */
+    /**
+     * Nodes that had a ring before this node told anybody of the one that it started. They can't have got it from this
+     * process, so they had it from this node before the wipe.
+     */
     private final SortedSet<NodeId> earlierMembers = new TreeSet<>();
 
     /** The lineages that this node's first ring has with each possible N; empty until they are needed. */
