@@ -139,7 +139,8 @@ final class ActorCounters implements DotSource {
             renewActor();
             return;
         }
-        // The last boot's actor resumes, perhaps with counters skipped. Its raised limit need not be saved now: after a
+        // The last boot's actor resumes. A node without other members has nobody to rule out a restored image, so it
+        // skips all counters that a forgotten boot could have used. The raised limit need not be saved now: after a
         // crash the node takes new actors anyway, and a clean shutdown saves the counters.
         waiting.reserved += skipped.getAsLong();
         waiting.last.addAndGet(skipped.getAsLong());
@@ -161,7 +162,9 @@ final class ActorCounters implements DotSource {
     @Override
     public CausalContext suspendedDots() {
         Counter waiting = suspended;
-        // The new dot is never given to a write. It only marks the point up to which the actor has counted.
+        // A background delete asks how far this node has counted, to tell the writes so far from later ones. The
+        // provisional actor alone would leave out those of the last boot. The new dot only marks that point, and is
+        // never given to a write.
         return waiting == null ? CausalContext.EMPTY : CausalContext.of(mint(waiting));
     }
 

@@ -31,7 +31,10 @@ final class MetadataFiles {
         this.damageReport = damageReport;
     }
 
-    /** By name, the contents of all files that were saved or loaded in this boot. Writing one needs this map's lock. */
+    /**
+     * By name, the contents of all files that were saved or loaded in this boot. Writing one needs this map's lock, or
+     * the scrub's repair of a file could overwrite a newer save.
+     */
     SortedMap<String, byte[]> contents() {
         return contents;
     }

@@ -252,6 +252,7 @@ public final class NodeStorage implements AutoCloseable {
     public void readFor(BackgroundWork work, Runnable read) {
         try (BackgroundReads.Scope scope = backgroundReads().of(work)) {
             read.run();
+            // A read that was served from memory has not competed with clients for the disk, and costs nothing.
             if (scope.bytes() > 0 && budgets instanceof BackgroundBudgets throttle) {
                 throttle.chargeRead(work, scope.bytes(), System.nanoTime());
             }

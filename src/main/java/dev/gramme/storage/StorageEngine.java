@@ -134,6 +134,7 @@ final class StorageEngine {
             stores.incomplete().markAllDamaged();
             result.damage().forEach(this::dataDamaged);
         }
+        // Only now, because the log may have dropped a partition whose file is gone, and that is no loss.
         stores.states().reportMissingFiles();
         for (int partition : replay.partitionsWithLostBases()) {
             stores.incomplete().markDamaged(partition);

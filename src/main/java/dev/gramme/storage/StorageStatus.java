@@ -6,10 +6,11 @@ import java.util.List;
  * The state of a node's storage, for metrics and health checks.
  *
  * @param writable whether new values can become durable
- * @param full whether the disk has no room for values. It may still take deletes
+ * @param full whether the disk has no room for values. It may still take deletes, by which clients can free it
  * @param logFailure why the log accepts nothing more, so that the node must stop; empty while it works
  * @param keepsActors whether the last boot shut down cleanly and this is its directory, so that this boot keeps the
- *     last boot's actors
+ *     last boot's actors. If not, and writes are acknowledged before their fsync, index updates may be lost, so the
+ *     node has the indexes checked
  * @param logFsyncs fsyncs of the log in this boot
  * @param logBytes in all files of the log
  * @param writtenBytes to the log, the partition files and the hints in this boot, in whole blocks

@@ -49,7 +49,7 @@ public final class FilePause {
      *     pauses nor is charged
      */
     public void afterBytes(long bytes, BooleanSupplier mayRest) {
-        rest(bytes, 0, mayRest);
+        rest(bytes, /* leastMillis= */ 0, mayRest);
     }
 
     /** As {@link #afterBytes}, but while there are clients it waits at least for the gap between two files. */
@@ -66,6 +66,7 @@ public final class FilePause {
         for (int millis = 0;
                 millis < MAX_REST_MILLIS && mayRest.getAsBoolean();
                 millis += BackgroundBudget.RETRY_MILLIS) {
+            // The gap only keeps clients' fsyncs from queueing, so without clients an open budget is enough.
             if (given.isOpen(System.nanoTime()) && (millis >= leastMillis || !given.yieldsToClients())) {
                 return;
             }

@@ -248,6 +248,8 @@ final class Checkpoint {
                         stores.hints()::flush,
                         stores.hints()::quarantineAfterFailedChange);
         all = all.and(note(partitions, nextSegment, hints));
+        // Some file was not written, and keeps the log's old segments alive. Without room on the disk nothing is
+        // repeated, because the second copy in the log would take still more.
         if (all == Flushed.NOT_YET || all == Flushed.UNAVAILABLE) {
             repeatChanges(nextSegment);
         }

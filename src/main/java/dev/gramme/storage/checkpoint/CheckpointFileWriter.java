@@ -34,7 +34,10 @@ final class CheckpointFileWriter {
     /** For the next checkpoint file, by partition. */
     private SortedMap<Integer, PurgeFence> promisedFences;
 
-    /** The same, without the promises for internal purges, which remove nothing that a client wrote. */
+    /**
+     * The same, without the promises for internal purges, which remove nothing that a client wrote. A restore refuses
+     * backups from before these fences, so an internal purge among them would rule out harmless backups.
+     */
     private SortedMap<Integer, PurgeFence> restoreFences;
 
     /** @param needed as the checkpoint file on the disk says */
@@ -56,6 +59,7 @@ final class CheckpointFileWriter {
         });
     }
 
+    /** Until this is true, the checkpoint file may rightly be missing, so the scrub does not check it. */
     boolean hasWritten() {
         return hasWritten;
     }
@@ -99,7 +103,7 @@ final class CheckpointFileWriter {
     }
 
     /**
-     * The files are flushed one after the other while writes go on, so they may hold only a part of a log record:
+     * The files are flushed one after the other while writes go on, so they may hold only a part of a log entry:
      * a state without its pending update, or the removal of a hint without the state that has absorbed it. Only the log
      * can supply the rest after a power failure.
      */

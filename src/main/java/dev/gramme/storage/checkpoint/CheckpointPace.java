@@ -20,6 +20,10 @@ import java.util.function.BooleanSupplier;
  * while the pending changes or the commit log are too large, because writes would then have to wait.
  */
 final class CheckpointPace {
+    /**
+     * Bounds the pause that follows each file even while the budget is open. It leaves the disk free for the log's
+     * fsyncs.
+     */
     private static final long LEAST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final StorageSettings settings;
@@ -41,7 +45,7 @@ final class CheckpointPace {
         this.log = log;
         this.space = space;
         this.pause = new FilePause(settings.partitions());
-        this.compactionPause = new FilePause(1);
+        this.compactionPause = new FilePause(/* files= */ 1);
     }
 
     void setBudgets(BackgroundBudgets given) {

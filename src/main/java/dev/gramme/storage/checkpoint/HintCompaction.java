@@ -53,11 +53,14 @@ final class HintCompaction {
         if (System.nanoTime() - notBeforeNanos < 0 || (thread instanceof Thread last && last.isAlive())) {
             return;
         }
+        // Under load, deleting the spare files would delay writes, and the log would have to fill new ones with zeros.
+        // A failure logs a warning, so it must not be repeated at each poll.
         if (isQuiet && !log.deleteSpares()) {
             waitBeforeRetry();
         }
         double whenBusy = hints.liveBytes() < SMALL_BYTES ? TIMES_WHEN_BUSY_AND_SMALL : TIMES_WHEN_BUSY;
         double times = isQuiet || space.tightness() > 0 ? TIMES_WHEN_QUIET_OR_SHORT : whenBusy;
+        // Checked here too, so that no thread is started in vain at each poll.
         if (isDue(times)) {
             thread = Thread.ofPlatform().name(threadName).daemon().start(() -> tryToCompact(times));
         }
@@ -86,7 +89,11 @@ final class HintCompaction {
         }
     }
 
-    /** Compacts the file if it is {@code times} as large as its live data. */
+    /**
+     * Compacts the file if it is {@code times} as large as its live data. It gives up if the node stops, or if the new
+     * file is about to take the disk's last room, which the metadata files need. Another attempt would probably end the
+     * same way, so it has to wait.
+     */
     synchronized void compact(double times) throws IOException {
         if (isDue(times)
                 && !hints.compact(bytes ->

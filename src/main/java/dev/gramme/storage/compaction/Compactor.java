@@ -165,6 +165,8 @@ public final class Compactor {
             reportConversion(oldFiles);
             return next(isQuiet ? WHEN_QUIET : WHEN_BUSY);
         } catch (CancellationException stoppingOrFull) {
+            // The task gave up (see Steps.goesOn), which is no failure. Its partition is postponed, or it would be
+            // chosen again at once. The others may still have work.
             retryNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
             return true;
         } catch (IOException | RuntimeException | Error failure) {

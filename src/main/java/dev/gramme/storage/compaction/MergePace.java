@@ -35,8 +35,16 @@ final class MergePace {
     private final FilePause pause;
     private volatile int waitingSstables;
     private volatile boolean isTaskUrgent;
+    /**
+     * The share of the time for which the log must pause, so that a rewrite can catch up with the flushes to its file.
+     */
     private volatile double rewriteThrottle;
+
     private volatile boolean isSpaceUrgent;
+    /**
+     * From 0 to 1: how nearly writers have used up the disk while a rewrite frees space. The log pauses for this share
+     * of the time, so that the rewrite ends before writes must be refused.
+     */
     private volatile double tightness;
 
     MergePace(int files) {
@@ -71,7 +79,7 @@ final class MergePace {
         rewriteThrottle = rewrite == null ? 0 : rewrite.throttle();
     }
 
-    /** @param sstables 0 while nothing is merged, because slower writes would not help then */
+    /** @param sstables 0 while no merge is running, because slower writes would not help then */
     void setWaitingSstables(int sstables) {
         waitingSstables = sstables;
     }

@@ -29,6 +29,8 @@ public final class AtomicFile {
     /**
      * Writes a temporary file next to the old one, fsyncs it, renames it, and fsyncs the directory. It follows no
      * symbolic link: root may write here while the directory belongs to somebody else.
+     *
+     * <p>It is synchronized because two writers of one file would use the same temporary name.
      */
     public static synchronized void write(Path file, byte[] content) throws IOException {
         Path beside = file.resolveSibling(file.getFileName() + ".new");
@@ -36,6 +38,7 @@ public final class AtomicFile {
         Files.deleteIfExists(beside);
         try (FileChannel channel = FileChannel.open(beside, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer[] parts = {ByteBuffer.wrap(content), ByteBuffer.wrap(trailer(content, content.length))};
+            // One call may write only a part. The trailer comes last, so all is written when it is.
             while (parts[1].hasRemaining()) {
                 channel.write(parts);
             }

@@ -48,7 +48,10 @@ record CleanShutdownMarker(String inode, String changed, String born) {
         return inode.isEmpty() ? "" : String.join(SEPARATOR, inode, changed, born);
     }
 
-    /** Returns the age of a file that exists. */
+    /**
+     * Returns how long ago the node was shut down; the file must exist. A node without other members skips that many
+     * counters, in case its disk is a restored image and it has used them since.
+     */
     long microsUntil(Instant now) {
         return ChronoUnit.MICROS.between(Instant.EPOCH.plusNanos(Long.parseLong(changed)), now);
     }
@@ -64,7 +67,8 @@ record CleanShutdownMarker(String inode, String changed, String born) {
 
     /**
      * Whether {@code saved} was made of this file, though {@code chown} or {@code chmod} may have moved its change time
-     * since. The inode alone would not do, because a copy may get the same number; its birth time differs.
+     * since. If not, the directory is a copy, and all its partitions become incomplete; a mere {@code chown} must not
+     * cause that. The inode alone would not do, because a copy may get the same number; its birth time differs.
      */
     boolean isSameFile(String saved) {
         List<String> parts = List.of(saved.split(SEPARATOR, -1));

@@ -42,6 +42,8 @@ public final class ClonedDirectory {
             DataDirectory.check(settings, root, renamed);
             new Ballast(root, Disk.REAL).releaseForStart();
             detachRing(root.resolve(SavedRing.NAME));
+            // That backup was of the original. The clone would report it as its own, and later warn that the next is
+            // overdue.
             Files.deleteIfExists(root.resolve(DataDirectory.LAST_BACKUP));
             // Last, so that the next start repeats everything after a crash.
             DataDirectory.writeIdentity(root, renamed);
@@ -54,6 +56,10 @@ public final class ClonedDirectory {
         }
     }
 
+    /**
+     * Removes the cluster id and the members' addresses from the saved ring, or the clone would contact the original's
+     * nodes. A node that has never saved a ring has nothing to remove.
+     */
     private static void detachRing(Path file) throws IOException {
         byte[] saved = AtomicFile.read(file);
         if (saved != null) {

@@ -422,7 +422,10 @@ public final class DataDirectory implements AutoCloseable {
         save(identity);
     }
 
-    /** The time from the last clean shutdown to this start, by this machine's clock; 0 after any other end. */
+    /**
+     * The time from the last clean shutdown to this start, by this machine's clock; 0 after any other end. A node
+     * without other members skips that many counters, in case its disk is a restored image and it has used them since.
+     */
     public long stoppedMicros() {
         return stoppedMicros;
     }

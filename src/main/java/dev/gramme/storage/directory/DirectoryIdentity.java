@@ -48,7 +48,7 @@ public record DirectoryIdentity(
     public record Actors(long owner, long ownerReserved, long hint, long hintReserved) {
         static Actors random() {
             SecureRandom random = new SecureRandom();
-            return new Actors(random.nextLong(), 0, random.nextLong(), 0);
+            return new Actors(random.nextLong(), /* ownerReserved= */ 0, random.nextLong(), /* hintReserved= */ 0);
         }
     }
 

@@ -22,14 +22,17 @@ public interface Disk {
     /** Free bytes on the disk that holds {@code directory}. */
     long usableBytes(Path directory) throws IOException;
 
-    /** How many files and connections this process may have open at once. */
+    /**
+     * How many files and connections this process may have open at once. Under a low limit the node keeps fewer
+     * partition files open, so that they leave descriptors for connections.
+     */
     default int maxOpenFiles() {
         return OpenFilesLimit.read(Path.of("/proc/self/limits"));
     }
 
     /**
-     * The name by which H2 opens {@code file}: its path, with the scheme of an H2 {@code FilePath} before it if there
-     * is one.
+     * The name by which H2 opens {@code file}: normally its path. H2 does its own I/O, so a test puts the scheme of an
+     * H2 {@code FilePath} before the path to make that I/O fail too.
      */
     String storeName(Path file);
 

@@ -29,7 +29,11 @@ public record FileStamp(@Nullable Object inode, long bytes, FileTime modified) {
         return new FileStamp(found.fileKey(), found.size(), found.lastModifiedTime());
     }
 
-    /** Whether {@code path} still names this file. */
+    /**
+     * Whether {@code path} still names this file. If another program has deleted or replaced it, writes to the open
+     * file still succeed, but a restart would not find them. Size and time are ignored, because the node's own writes
+     * change them.
+     */
     public boolean isAt(Path path) throws IOException {
         return of(path) instanceof FileStamp now && Objects.equals(inode, now.inode);
     }

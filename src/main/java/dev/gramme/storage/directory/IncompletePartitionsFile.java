@@ -58,12 +58,18 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
 
     /**
      * The partitions that were intact until the data directory was copied, as when a node moves to another machine, and
-     * have had no loss since.
+     * have had no loss since. Two such replicas together count as intact, or a cluster whose nodes have all moved would
+     * have no intact replica left.
      */
     private final Set<Integer> copied = ConcurrentHashMap.newKeySet();
 
     private volatile IntConsumer onComplete = partition -> {};
+    /**
+     * Whether this node held data when it entered a ring anew, as after it had founded one of its own or been removed.
+     * It may be the only one with some of those writes, so it hands each partition to its owners before dropping it.
+     */
     private volatile boolean hasRejoined;
+
     private long lastLoss;
 
     private IncompletePartitionsFile(Path file, int partitions, BitSet incomplete, BitSet damagedOnDisk) {
@@ -85,22 +91,28 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     /** @throws DamagedFileException if it is damaged or missing: then nobody knows which partitions are incomplete */
     public static IncompletePartitionsFile read(Path root, int partitions) throws IOException {
         Path file = root.resolve(NAME);
-        return AtomicFile.decode(file, null, FIRST_FORMAT, FORMAT, (in, format) -> {
-            BitSet incomplete = readPartitions(in, partitions);
-            BitSet damaged = format == FIRST_FORMAT ? new BitSet() : readPartitions(in, partitions);
-            IncompletePartitionsFile found = new IncompletePartitionsFile(file, partitions, incomplete, damaged);
-            if (format > FORMAT_WITH_DAMAGE) {
-                readPartitions(in, partitions).stream().forEach(found.copied::add);
-                found.hasRejoined = in.remaining() > 0 && in.u8("whether the node has rejoined") != 0;
-            }
-            in.end("the file " + file);
-            return found;
-        });
+        return AtomicFile.decode(
+                file,
+                /* ifMissing= */ null,
+                FIRST_FORMAT,
+                FORMAT,
+                (in, format) -> {
+                    BitSet incomplete = readPartitions(in, partitions);
+                    BitSet damaged = format == FIRST_FORMAT ? new BitSet() : readPartitions(in, partitions);
+                    IncompletePartitionsFile found =
+                            new IncompletePartitionsFile(file, partitions, incomplete, damaged);
+                    if (format > FORMAT_WITH_DAMAGE) {
+                        readPartitions(in, partitions).stream().forEach(found.copied::add);
+                        found.hasRejoined = in.remaining() > 0 && in.u8("whether the node has rejoined") != 0;
+                    }
+                    in.end("the file " + file);
+                    return found;
+                });
     }
 
     private static BitSet readPartitions(ByteReader in, int partitions) {
         BitSet listed = new BitSet();
-        int count = in.items("partitions", 1);
+        int count = in.items("partitions", /* leastBytesEach= */ 1);
         for (int i = 0; i < count; i++) {
             listed.set(in.count("a partition", partitions - 1));
         }

@@ -26,7 +26,7 @@ public final class LogEndMarker {
 
     /** Creates the file for a log without segments, in place of one that may be there. */
     public static LogEndMarker create(Path root) throws IOException {
-        LogEndMarker marker = new LogEndMarker(root.resolve(NAME), 0);
+        LogEndMarker marker = new LogEndMarker(root.resolve(NAME), /* lastSegment= */ 0);
         marker.write(0);
         return marker;
     }
@@ -35,7 +35,11 @@ public final class LogEndMarker {
     public static LogEndMarker read(Path root) throws IOException {
         Path file = root.resolve(NAME);
         return AtomicFile.decode(
-                file, null, FORMAT, FORMAT, (in, format) -> new LogEndMarker(file, in.varint("a segment")));
+                file,
+                /* ifMissing= */ null,
+                FORMAT,
+                FORMAT,
+                (in, format) -> new LogEndMarker(file, in.varint("a segment")));
     }
 
     /** The number of the last segment that was begun; 0 if none was. */

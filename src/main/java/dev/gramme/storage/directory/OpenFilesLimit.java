@@ -6,7 +6,11 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads from Linux how many files this process may have open. */
+/**
+ * Reads from Linux how many files this process may have open. Under a low limit the node keeps fewer partition files
+ * open, so that they leave descriptors for connections. Where the limit is unknown, it assumes none, because closing
+ * and reopening files would slow reads down for nothing.
+ */
 public final class OpenFilesLimit {
     private static final Pattern SOFT = Pattern.compile("(?m)^Max open files\\s+(\\d{1,9})\\s");
 

@@ -55,7 +55,10 @@ public final class Quarantine {
         }
     }
 
-    /** Copies a damaged file here, before a new one replaces it. */
+    /**
+     * Copies a damaged metadata file here for an operator to inspect, before a new one replaces it. Moving it would
+     * leave its name missing until then. Nothing relies on the copy, so it is not fsynced.
+     */
     public void copy(Path file) throws IOException {
         Files.copy(file, unused(file));
     }

@@ -23,7 +23,10 @@ public enum StoreFailure {
     /** The file may be intact: the system refused to open it, memory ran out, or another thread closed it. */
     UNAVAILABLE;
 
-    /** The reason for which a damaged file is {@link #UNAVAILABLE} until it is replaced. */
+    /**
+     * The message with which a damaged file is refused while its intact states are copied to a new one. The refusal
+     * counts as {@link #UNAVAILABLE}, and {@link #remedy} recognizes this text, so that the operator is told to wait.
+     */
     public static final String SALVAGING = "it is damaged, and its intact records are being salvaged";
 
     public static StoreFailure of(Throwable failure) {
@@ -44,7 +47,7 @@ public enum StoreFailure {
                 }
                 writing |= code == DataUtils.ERROR_WRITING_FAILED;
             }
-            // This package throws it when a file could not be deleted, moved or written.
+            // The storage throws it when a file could not be deleted, moved or written.
             writing |= cause instanceof UncheckedIOException;
             disk |= cause instanceof IOException;
         }

@@ -4,12 +4,18 @@ import dev.gramme.protocol.core.background.BackgroundWork;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the bytes that each kind of background work reads from the data files, by the thread that reads. */
+/**
+ * Counts the bytes that each kind of background work reads from the data files, for the metrics, and so that the work
+ * can be slowed down by what it has read. The files don't know for whom they are read, so the thread says it.
+ */
 public final class BackgroundReads {
     private final ThreadLocal<@Nullable Scope> current = new ThreadLocal<>();
     private final AtomicLongArray totals = new AtomicLongArray(BackgroundWork.values().length);
 
-    /** Counts this thread's reads for {@code work} until the scope is closed. An inner scope takes precedence. */
+    /**
+     * Counts this thread's reads for {@code work} until the scope is closed. If one work runs another, only the inner
+     * scope counts, so that no byte is counted twice.
+     */
     public Scope of(BackgroundWork work) {
         Scope scope = new Scope(work, current.get());
         current.set(scope);
@@ -21,6 +27,7 @@ public final class BackgroundReads {
     }
 
     void read(long bytes) {
+        // Without a scope, the read is for no background work, but for a client, for example.
         if (current.get() instanceof Scope scope) {
             scope.bytes += bytes;
             totals.addAndGet(scope.work.ordinal(), bytes);

@@ -11,6 +11,7 @@ public final class BloomFilter {
 
     private static final int BITS_PER_TOKEN = 12;
     private static final int PROBES = 6;
+    /** A filter without tokens would otherwise have no bit to probe. */
     private static final int MIN_BYTES = 16;
 
     static final int MAX_BYTES = MAX_TOKENS * BITS_PER_TOKEN / Byte.SIZE;
@@ -41,6 +42,11 @@ public final class BloomFilter {
         return true;
     }
 
+    /**
+     * Returns the bit of this probe. The hash's low half is the start and its high half the step, so one hash serves
+     * all probes. It must be mixed, because the tokens of a partition share their high bits. The 32-bit sum is scaled
+     * to the filter's size by a multiplication, which is faster than a remainder.
+     */
     private static int bit(long hash, int probe, int filterBytes) {
         long fraction = Integer.toUnsignedLong((int) hash + probe * (int) (hash >>> Integer.SIZE));
         return (int) (fraction * filterBytes * Byte.SIZE >>> Integer.SIZE);

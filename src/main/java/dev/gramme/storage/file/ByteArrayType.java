@@ -16,9 +16,15 @@ import org.h2.mvstore.type.BasicDataType;
  */
 public final class ByteArrayType extends BasicDataType<byte[]> {
     public static final ByteArrayType BYTES = new ByteArrayType(length -> length);
-    /** Keys that count as short, so that inner pages have many children however long the keys are. */
+    /**
+     * Keys that count as short, so that inner pages have many children however long the keys are. Otherwise long keys
+     * would make the tree deep, and each lookup would pass through more pages.
+     */
     static final ByteArrayType PAGE_KEYS = new ByteArrayType(length -> 0);
-    /** Values that count as larger than a page, so that each gets a page of its own. */
+    /**
+     * Values that count as larger than a page, so that each gets a page of its own. MVStore reads whole pages, so
+     * reading one block of an SSTable would otherwise read its neighbours too.
+     */
     static final ByteArrayType PAGES = new ByteArrayType(length -> length + (16 << 10));
 
     /** More keys than any page has, so that a damaged count can't allocate memory for a billion. */

@@ -27,8 +27,9 @@ import java.util.TreeMap;
  * @param needed the log segments that may have something that the files do not
  * @param fileVersions by partition, the version of its file. The number of the hint file follows that of the last
  *     partition
- * @param namesAllFiles whether files that the checkpoint file doesn't name can be ignored. Older releases left out some
- *     valid files
+ * @param namesAllFiles whether a data file that is not named here may be discarded, because the log has all that is in
+ *     it. Older releases left out some valid files, so with their checkpoint files a start keeps every file that it
+ *     finds
  * @param purgedFences by partition, without those that are 0
  * @param promisedFences by partition, without those that are 0
  * @param restoreFences the same without the promises for internal purges
@@ -48,7 +49,7 @@ public record CheckpointFile(
     private static final int FIRST_RELEASED = 3;
 
     public static final CheckpointFile NONE = new CheckpointFile(
-            new NeededSegments(1, new TreeMap<>()),
+            new NeededSegments(/* first= */ 1, new TreeMap<>()),
             new TreeMap<>(),
             /* namesAllFiles= */ false,
             new TreeMap<>(),
@@ -97,7 +98,7 @@ public record CheckpointFile(
 
     private static CheckpointFile decode(ByteReader in, int format) {
         long firstSegment = in.varint("a segment");
-        int size = in.items("partitions", 3);
+        int size = in.items("partitions", /* leastBytesEach= */ 3);
         SortedMap<Integer, StateFile.FileVersion> fileVersions = new TreeMap<>();
         for (int i = 0; i < size; i++) {
             fileVersions.put(
@@ -122,7 +123,7 @@ public record CheckpointFile(
 
     /** Reads a number for each of some files. */
     private static SortedMap<Integer, Long> readNumbers(ByteReader in, String what) {
-        int size = in.items("files", 2);
+        int size = in.items("files", /* leastBytesEach= */ 2);
         SortedMap<Integer, Long> numbers = new TreeMap<>();
         for (int i = 0; i < size; i++) {
             numbers.put(in.count("a file", Ring.MAX_PARTITIONS), in.varint(what));

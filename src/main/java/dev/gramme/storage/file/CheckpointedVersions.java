@@ -66,7 +66,7 @@ public final class CheckpointedVersions {
             now = checkpointed;
         }
         if (reusesYoungPages) {
-            file.keepOldPages(0);
+            file.keepOldPages(/* millis= */ 0);
         }
         file.keepPagesOf(now == null ? null : now.get(number));
     }

@@ -26,11 +26,15 @@ public final class HeldFile {
         this.stamp = FileStamp.ofExisting(path);
     }
 
+    /** Whether the path still leads to the open file. If not, closing the file would lose its data for good. */
     public boolean hasName() throws IOException {
         return stamp.isAt(path);
     }
 
-    /** Whether the file was deleted or replaced. False if the system can't tell. */
+    /**
+     * Whether the file was deleted or replaced. Callers then neither close it nor open its path a second time, until it
+     * is copied back. False if the system can't tell, because a failed check proves no loss.
+     */
     public boolean hasLostName() {
         try {
             return !hasName();

@@ -49,7 +49,10 @@ public final class IndexKeys {
         return key;
     }
 
-    /** The first index key that can lie in a later bucket. */
+    /**
+     * The first index key that can lie in a later bucket. A 1 in place of the zero that ends the bucket sorts after all
+     * of its keys, and not after any longer bucket's.
+     */
     public static byte[] afterBucket(String bucket) {
         byte[] key = prefix(bucket, Bytes.EMPTY);
         key[key.length - 1] = 1;
@@ -65,7 +68,11 @@ public final class IndexKeys {
         return Arrays.copyOf(key, key.length - END_OF_KEY_BYTES);
     }
 
-    /** Returns where the sort key begins, in an index key that begins at {@code start}. */
+    /**
+     * Returns where the sort key begins, in an index key that begins at {@code start}. All records of one key share the
+     * bytes before that, and SSTables build Bloom filters of these bytes, so that a query of the key can skip an
+     * SSTable.
+     */
     public static int startOfSortKey(byte[] bytes, int start) {
         // The first zero ends the bucket. Of the later ones, those within the key are escaped as 0 255, and 0 1 ends
         // it.

@@ -20,7 +20,10 @@ public final class InnerPageCache {
     private static final int MIN_STRIPE_BYTES = 4 << 20;
     private static final int MAX_STRIPES = 16;
 
-    /** MVStore reads no less for any page, and a page's header is shorter. */
+    /**
+     * MVStore reads no less for any page, so a shorter read is no page, and {@link #isInnerPage} could run past its
+     * end.
+     */
     private static final int MIN_PAGE_BYTES = 32;
 
     /** Each is its own lock. */
@@ -58,6 +61,7 @@ public final class InnerPageCache {
                 }
             }
             ByteBuffer bytes = file.get();
+            // Leaves are not cached: they are far more, and would evict the inner pages that every lookup needs.
             if (length >= MIN_PAGE_BYTES && isInnerPage(bytes.duplicate())) {
                 synchronized (stripe) {
                     stripe.put(hash, key, bytes.array());

@@ -63,6 +63,10 @@ public record MemtableEntry(Slices slices) {
         return HEADER_BYTES + ScratchWriter.sizeOf(state, StateCodec::write);
     }
 
+    /**
+     * No state has the digest 0. A removal is kept like a state, because it must hide the key's older state in the
+     * file.
+     */
     public boolean isRemoval() {
         return digest() == 0;
     }

@@ -25,6 +25,8 @@ public final class ReadError extends IOException {
     /** Returns the read error of {@code file} that has caused {@code failure}; null if there is none. */
     public static @Nullable ReadError in(Throwable failure, Path file) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            // A rewrite uses two files, and an error of one must not be blamed on the other. Only the end of the name
+            // is compared, because H2's name may begin with a scheme.
             if (cause instanceof ReadError error && error.name.endsWith(file.toString())) {
                 return error;
             }

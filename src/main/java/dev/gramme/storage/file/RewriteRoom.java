@@ -5,7 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The disk space that a rewrite in progress has taken, and will still take. Thread-safe. */
 public final class RewriteRoom {
-    /** Both are 0 while there is no rewrite. The disk's budget keeps {@code leftBytes} free for it. */
+    /**
+     * Both are 0 while there is no rewrite. The disk's budget keeps {@code leftBytes} free, so that clients can't take
+     * them. It keeps {@code writtenBytes} less than usual for rewrites, because these bytes are already missing from
+     * the free space, and would count twice.
+     */
     public record Use(long writtenBytes, long leftBytes) {}
 
     private record Rewrite(Path path, long expectedBytes) {}

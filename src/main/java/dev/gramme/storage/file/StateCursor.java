@@ -27,6 +27,7 @@ public final class StateCursor {
         try {
             return rows.hasNext() ? rows.next() : null;
         } catch (RuntimeException damaged) {
+            // A page could not be read, or failed its checksum. A rewrite uses two files, and must know which it was.
             throw new BrokenFileException(file, "can't be read any further: " + damaged.getMessage(), damaged);
         }
     }
@@ -36,7 +37,10 @@ public final class StateCursor {
         return decoder.apply(rows.getKey(), rows.getValue());
     }
 
-    /** The digest of that state. */
+    /**
+     * The digest that is stored with that state. The scrub and rewrites compare it with a newly computed one. That
+     * finds a state that was altered in memory before it got its checksum.
+     */
     public long digest() {
         return StateFormat.digest(file, rows.getKey(), rows.getValue());
     }

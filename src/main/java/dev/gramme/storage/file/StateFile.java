@@ -68,7 +68,7 @@ public final class StateFile {
      */
     public record FileVersion(long version, long rows, long block) {
         /** Stands for the newest version, as in a file that an older release wrote. */
-        public static final FileVersion UNKNOWN = new FileVersion(0, 0, 0);
+        public static final FileVersion UNKNOWN = new FileVersion(/* version= */ 0, /* rows= */ 0, /* block= */ 0);
 
         /**
          * Whether the file has lost something since it was at {@code least}. A later version is no loss: it was
@@ -311,7 +311,11 @@ public final class StateFile {
         return store.getFileStore() instanceof WritableStoreFile written ? written.writtenBytes() : 0;
     }
 
-    /** Whether the file is too short to hold this version. True if an older release has not recorded its block. */
+    /**
+     * Whether the file is too short to hold this version, which could not be opened. If so, the version is gone, and
+     * the node may go on with an older one. If not, it is corrupt but still there, and the file is quarantined before
+     * writes overwrite it. True if an older release has not recorded the block, so that nobody can tell.
+     */
     public boolean endsBefore(FileVersion version) {
         return version.block() == 0
                 || checked(() -> ((StoreFile) store.getFileStore()).endsBeforeChunk(version.block()));

@@ -38,7 +38,7 @@ public final class StateFormat {
     private StateFormat() {}
 
     static byte[] inline(byte[] key, MemtableEntry entry, byte[] state) {
-        return row(0, key, entry, state, state);
+        return row(/* large= */ 0, key, entry, state, state);
     }
 
     /** @param id under which {@code state} is stored */
@@ -68,7 +68,8 @@ public final class StateFormat {
     }
 
     /**
-     * The visibility of the state; null if its header does not tell.
+     * The visibility of the state, by which listings leave out deleted keys without decoding them. Null for a state
+     * from before directory format 11, which the caller must decode to find out.
      *
      * @throws StoreBrokenException if these bytes are no stored state
      */

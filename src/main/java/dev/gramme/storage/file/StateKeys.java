@@ -36,7 +36,7 @@ public final class StateKeys {
 
     /** The first 8 bytes of the token, the bucket, a zero, the name. */
     public static byte[] of(Key key) {
-        return of(key, 0);
+        return of(key, /* spareBytes= */ 0);
     }
 
     /** As {@link #of(Key)}, followed by {@code spareBytes} zeros for the caller to fill. */
@@ -58,13 +58,15 @@ public final class StateKeys {
 
     /** The lowest bytes that sort after the encoding of {@code key}. */
     public static byte[] after(Key key) {
-        return of(key, 1);
+        return of(key, /* spareBytes= */ 1);
     }
 
     /** @throws StoreBrokenException if these bytes encode no key */
     public static Key key(byte[] bytes) {
         if (indexOfZero(bytes, TOKEN_BYTES) >= 0) {
             Key key = bucketAndName(bytes, TOKEN_BYTES);
+            // The token is a hash of the rest. If it does not match, the bytes are damaged, and would pass for another
+            // key.
             if (key.token().high() == token(bytes)) {
                 return key;
             }

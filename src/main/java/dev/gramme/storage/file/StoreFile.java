@@ -44,7 +44,9 @@ abstract class StoreFile extends RandomAccessStore {
             return FilePath.get(name).open(mode);
         } catch (IOException failure) {
             // An I/O error while opening counts as one at the first byte, so that it is retried like any failed read.
-            throw StoreFailure.of(failure) == StoreFailure.UNREADABLE ? new ReadError(name, 0, 1, failure) : failure;
+            throw StoreFailure.of(failure) == StoreFailure.UNREADABLE
+                    ? new ReadError(name, /* offset= */ 0, /* length= */ 1, failure)
+                    : failure;
         }
     }
 
@@ -84,7 +86,11 @@ abstract class StoreFile extends RandomAccessStore {
         }
     }
 
-    /** Whether the file ends before the end of the chunk that should begin at block {@code first}. */
+    /**
+     * Whether the file ends before the end of the chunk that should begin at block {@code first}. The node may go on
+     * with an older version of such a truncated file. It quarantines one whose chunk is corrupt but still there,
+     * because further writes would overwrite that data.
+     */
     final boolean endsBeforeChunk(long first) {
         long blocks = size() / BLOCK_BYTES;
         if (first >= blocks) {
@@ -111,13 +117,17 @@ abstract class StoreFile extends RandomAccessStore {
     protected void readStoreHeader(boolean recoveryMode) {
         SFChunk last = block == 0 ? null : readChunkHeaderOptionally(block);
         if (last == null || readChunkHeaderAndFooter(block, last.id) == null) {
-            // No block was named, or no whole chunk lies there. Let MVStore search, unless a read error has hidden the
-            // chunk: it could then open an older version.
+            // No block was named, or no whole chunk lies there. That need not be damage: a rewrite may have replaced
+            // the file, and the node crashed before a checkpoint named the new block. Failing would discard that intact
+            // file, so let MVStore search. In a truncated file it finds an older version, which the node notices by
+            // comparing version numbers before it uses the file. A read error must fail here, or a chunk that is only
+            // unreadable for now would count as lost.
             requireNoFailedRead();
             super.readStoreHeader(recoveryMode);
             return;
         }
-        // As if the version had been written just now: MVStore compares the ages of chunks, and no time may run back.
+        // A chunk's time counts from the store's creation. Set that as if this chunk had been written just now, so that
+        // new chunks never seem older than it: MVStore goes by their ages when it reuses space.
         initializeCommonHeaderAttributes(getMvStore().getTimeAbsolute() - last.time);
         setLastChunk(last);
         // Reading the chunks adds them to those that the store knows.
@@ -126,6 +136,7 @@ abstract class StoreFile extends RandomAccessStore {
         clear();
         for (SFChunk chunk : getChunks().values()) {
             markUsed(chunk.block * BLOCK_BYTES, chunk.len * BLOCK_BYTES);
+            // No page of this chunk is in use. Its space is reused only if it is registered.
             if (chunk.maxLenLive == 0) {
                 registerDeadChunk(chunk);
             }

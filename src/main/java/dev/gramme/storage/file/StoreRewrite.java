@@ -20,7 +20,8 @@ public final class StoreRewrite {
      * version could pass for a complete state of the original; a negative one is always recognised as damage. Only the
      * version number matters here.
      */
-    public static final StateFile.FileVersion UNFINISHED = new StateFile.FileVersion(Integer.MIN_VALUE, 0, 0);
+    public static final StateFile.FileVersion UNFINISHED =
+            new StateFile.FileVersion(Integer.MIN_VALUE, /* rows= */ 0, /* block= */ 0);
 
     /** Freeing less is not worth an fsync. */
     private static final int LEAST_FREED_BYTES = 64 << 10;

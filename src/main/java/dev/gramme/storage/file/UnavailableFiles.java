@@ -67,7 +67,7 @@ public final class UnavailableFiles {
                                 noStore,
                                 disk.storeName(noStore),
                                 StateFile.FileVersion.UNKNOWN,
-                                0,
+                                /* cacheMegabytes= */ 0,
                                 "none",
                                 new WriteBuffers())
                         .abandon();
@@ -141,7 +141,9 @@ public final class UnavailableFiles {
      * @param otherName by which H2 opens that other file
      */
     public boolean hasBadSector(Path file, String otherName) {
-        return ReadError.canRead(otherName, 0, 1) && failsAgain(file) && ReadError.canRead(otherName, 0, 1);
+        return ReadError.canRead(otherName, /* offset= */ 0, /* length= */ 1)
+                && failsAgain(file)
+                && ReadError.canRead(otherName, /* offset= */ 0, /* length= */ 1);
     }
 
     private synchronized @Nullable Problem problemOf(Path file) {

@@ -56,6 +56,8 @@ final class WritableStoreFile extends StoreFile {
     private static FileChannel openChannel(String name) {
         FilePath path = FilePath.get(name);
         try {
+            // The file's permissions, or a read-only mount, forbid writing. This exception makes the file count as
+            // unavailable and not as damaged, and tells the operator to allow the access.
             if (path.exists() && !path.canWrite()) {
                 throw new AccessDeniedException(name);
             }
@@ -74,6 +76,10 @@ final class WritableStoreFile extends StoreFile {
         return writtenBytes.get();
     }
 
+    /**
+     * Writes and fsyncs the file's header as at a clean shutdown. An opening that knows no block then trusts the
+     * header, instead of searching and perhaps settling for an older version.
+     */
     void pointHeaderAtLastChunk() {
         writeCleanShutdown();
     }

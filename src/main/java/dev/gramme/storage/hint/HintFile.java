@@ -269,7 +269,11 @@ public final class HintFile {
         return action.get();
     }
 
-    /** Pins the last commit. Returns null if there is none, or if the file waits to be restored. */
+    /**
+     * Pins the last commit, for the scrub. Returns null if there is none, or if another program has deleted or replaced
+     * the file: the scrub opens it by its path, and would take that for damage although the file is about to be
+     * restored.
+     */
     public synchronized @Nullable PinnedVersion pin() {
         StateFile file = existing();
         if (file == null || validVersion == null || file.held().hasLostName()) {

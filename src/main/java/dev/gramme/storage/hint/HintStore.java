@@ -52,7 +52,8 @@ public final class HintStore implements Hints {
     private final ConcurrentSkipListMap<NodeId, AtomicIntegerArray> counts = new ConcurrentSkipListMap<>();
 
     /** A live view of {@link #counts} without the outbox, whose owner sorts first. */
-    private final SortedMap<NodeId, AtomicIntegerArray> countsOfNodes = counts.tailMap(NodeId.NOBODY, false);
+    private final SortedMap<NodeId, AtomicIntegerArray> countsOfNodes =
+            counts.tailMap(NodeId.NOBODY, /* inclusive= */ false);
     /**
      * By owner and partition, an id before which no hint is left. Delivered hints stay in the file until a checkpoint,
      * and without this each batch would pass over all of them again.
@@ -96,6 +97,8 @@ public final class HintStore implements Hints {
 
     private void countFile() {
         boolean complete = file.forEachId(counts::clear, id -> {
+            // Q never changes, so this node wrote no such id. It has no counter, and is skipped rather than failing the
+            // start.
             if (id.partition() < partitions) {
                 countsOf(id.owner()).incrementAndGet(id.partition());
             }
@@ -306,7 +309,8 @@ public final class HintStore implements Hints {
     private List<HintId> recentIds(HintId start, int limit) {
         List<HintId> ids = new ArrayList<>();
         byte[] prefix = StateKeys.prefix(start.owner(), start.partition());
-        for (PackedMap.Entry entry : recent.entries(StateKeys.of(start), false, MemtableEntry.HEADER_BYTES)) {
+        for (PackedMap.Entry entry :
+                recent.entries(StateKeys.of(start), /* backwards= */ false, MemtableEntry.HEADER_BYTES)) {
             if (ids.size() == limit || !IndexKeys.startsWith(entry.key(), prefix)) {
                 break;
             }

@@ -68,7 +68,10 @@ public final class ReappearingHints {
         pending.decrementAndGet(partition);
     }
 
-    /** Whether a crash could bring back a hint of the partition. */
+    /**
+     * Whether a crash could bring back a hint of the partition. A pending change that sets a hint does not count,
+     * because that hint is still there, and holds the purge up by itself.
+     */
     boolean isPossible(int partition) {
         return pendingDrops.get(partition) > 0 || refused.get(partition) > 0;
     }

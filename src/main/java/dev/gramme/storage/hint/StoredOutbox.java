@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * {@code NodeId.NOBODY}, an owner that no node can be.
  *
  * <p>{@code entry} is the key that an update changes. {@code partition} is that of the value whose write caused the
- * update, and not that of the entry.
+ * update, and not that of the entry. So the value's data loop stores both in one log entry, and a crash can't keep the
+ * value while losing its update.
  */
 public final class StoredOutbox implements OutboxStore {
     private final HintStore hints;

@@ -79,7 +79,7 @@ public final class CommitLog implements AutoCloseable {
     /** Since when entries have been waiting without any of them being written; 0 if none waits. */
     private volatile long stalledSinceNanos;
 
-    /** Counts of records since the start: those queued, those that {@link #fsync} awaits, and those it has got. */
+    /** Counts of log entries since the start: those queued, those that {@link #fsync} awaits, and those it has got. */
     private long appendedEntries;
 
     private long awaitedEntries;
@@ -217,7 +217,7 @@ public final class CommitLog implements AutoCloseable {
         return writer.segment();
     }
 
-    /** Waits until each record that was queued before is fsynced or refused, even if the log should pause. */
+    /** Waits until each log entry that was queued before is fsynced or refused, even if the log should pause. */
     public void fsync() throws InterruptedException {
         synchronized (lock) {
             long awaited = appendedEntries;

@@ -4,7 +4,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
-/** Measures the fsyncs of the commit log, one at a time. Thread-safe. */
+/**
+ * Measures the fsyncs of the commit log, one at a time, for the metrics and for warnings about a slow or stalled disk.
+ * Thread-safe.
+ */
 public final class FsyncTimes {
     /** Enough that a short stall of the disk does not move the median. */
     private static final int KEPT = 64;
@@ -46,12 +49,18 @@ public final class FsyncTimes {
         listener.accept(durationsNanos[slot]);
     }
 
-    /** How long the fsync in progress has taken so far; 0 if there is none. */
+    /**
+     * How long the fsync in progress has taken so far; 0 if there is none. A hung disk completes no fsync, so the
+     * median would never show it.
+     */
     public synchronized long pendingNanos(long nowNanos) {
         return isPending ? Math.max(0, nowNanos - beganNanos) : 0;
     }
 
-    /** The median duration of the latest fsyncs; 0 if the last minute had too few to tell. */
+    /**
+     * The median duration of the latest fsyncs. It is 0 if the last minute had too few to tell, so that one or two slow
+     * fsyncs of an idle node raise no warning.
+     */
     public synchronized long medianNanos(long nowNanos) {
         long[] recent = IntStream.range(0, (int) Math.min(count, KEPT))
                 .filter(slot -> nowNanos - endsNanos[slot] <= MAX_AGE_NANOS)

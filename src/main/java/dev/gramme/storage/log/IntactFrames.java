@@ -15,7 +15,7 @@ public record IntactFrames(long count, long end) {
     public static IntactFrames of(LogRecovery.Segment segment, FileChannel channel, LogSalt salt) throws IOException {
         LogFormat.Header header = LogFormat.header(read(channel, 0, LogFormat.HEADER_BYTES));
         if (!header.isOf(salt, segment.number())) {
-            return new IntactFrames(0, 0);
+            return new IntactFrames(/* count= */ 0, /* end= */ 0);
         }
         LogFormat.Frames format = LogFormat.frames(header, salt);
         long count = 0;
@@ -43,7 +43,7 @@ public record IntactFrames(long count, long end) {
             return -1;
         }
         ByteBuffer frame = read(channel, offset, format.headerBytes() + payload);
-        return format.isFrame(frame, 0, number, number) ? end : -1;
+        return format.isFrame(frame, /* offset= */ 0, /* least= */ number, /* most= */ number) ? end : -1;
     }
 
     private static ByteBuffer read(FileChannel channel, long offset, int length) throws IOException {

@@ -127,7 +127,7 @@ public final class LogFormat {
     /** How to recognize the frames of the segment with this header. */
     public static Frames frames(Header header, LogSalt salt) {
         return header.version() < FIRST_WITH_SALT
-                ? new Frames(UNSALTED_FRAME_HEADER_BYTES, 0)
+                ? new Frames(UNSALTED_FRAME_HEADER_BYTES, /* salt= */ 0)
                 : new Frames(FRAME_HEADER_BYTES, salt.ofSegment(header.segment()));
     }
 
@@ -136,8 +136,8 @@ public final class LogFormat {
      * value can lie in its place.
      */
     static Frames framesWithoutHeader(ByteBuffer in, LogSalt salt, long segment) {
-        Frames unsalted = new Frames(UNSALTED_FRAME_HEADER_BYTES, 0);
-        return unsalted.isFrame(in, HEADER_BYTES, 1, Long.MAX_VALUE)
+        Frames unsalted = new Frames(UNSALTED_FRAME_HEADER_BYTES, /* salt= */ 0);
+        return unsalted.isFrame(in, HEADER_BYTES, /* least= */ 1, /* most= */ Long.MAX_VALUE)
                 ? unsalted
                 : new Frames(FRAME_HEADER_BYTES, salt.ofSegment(segment));
     }

@@ -74,7 +74,7 @@ public final class LogRecovery {
      * @param fsyncedFrame the log is known to have been fsynced at least up to this frame; 0 if nothing is known
      */
     private record Remainder(int frameOffset, long fsyncedFrame) {
-        static final Remainder NOTHING = new Remainder(-1, 0);
+        static final Remainder NOTHING = new Remainder(/* frameOffset= */ -1, /* fsyncedFrame= */ 0);
     }
 
     private final Disk disk;
@@ -91,7 +91,7 @@ public final class LogRecovery {
     /** The segment that is being read. */
     private long segment;
     /** Recognizes the frames of that segment, by their format and salt. */
-    private LogFormat.Frames frames = new LogFormat.Frames(LogFormat.FRAME_HEADER_BYTES, 0);
+    private LogFormat.Frames frames = new LogFormat.Frames(LogFormat.FRAME_HEADER_BYTES, /* salt= */ 0);
 
     /**
      * Up to this offset, a later frame says that the segment was fsynced, so {@link #settle} need not write it again.

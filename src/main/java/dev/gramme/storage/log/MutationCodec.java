@@ -38,6 +38,10 @@ public final class MutationCodec {
     private static final int QUARANTINE_PARTITION = 9;
     private static final int SET_UPDATE = 10;
     private static final int DROP_UPDATE = 11;
+    /**
+     * The promise for a purge that removes nothing that a client wrote. Replayed as a {@link #PROMISE}, it would make
+     * the node refuse to restore older backups.
+     */
     private static final int INTERNAL_PROMISE = 12;
 
     /** Since directory format 15. */
@@ -60,7 +64,10 @@ public final class MutationCodec {
         }
     }
 
-    /** Estimates how many bytes {@code mutations} take. */
+    /**
+     * Estimates how many bytes {@code mutations} take, to limit the log's queue and to choose a buffer. The constants
+     * are generous allowances for kind, partition, lengths and digests; the encoding does not depend on them.
+     */
     public static int sizeHint(List<Mutation> mutations) {
         int size = 0;
         for (Mutation mutation : mutations) {
@@ -140,7 +147,11 @@ public final class MutationCodec {
         FieldCodec.writeKey(out, mutation.key());
     }
 
-    /** Reads the next mutation if it is a delta, and otherwise returns null. */
+    /**
+     * Reads the next mutation if it is a delta, and otherwise returns null without reading anything. {@link #decode}
+     * can't return a delta, because it becomes a mutation only when the replay has applied it to the key's previous
+     * state.
+     */
     static @Nullable LoggedDelta decodeDelta(ByteReader in, int partitions) {
         if (in.peek("the kind of a mutation") != SET_DELTA) {
             return null;

@@ -102,7 +102,7 @@ final class SpareSegments {
         Spare spare = takeLargest();
         // Another program may have deleted the spare file, which loses nothing.
         if (spare == null || !Disk.exists(spare.file())) {
-            return new Blank(disk.create(file), 0, 0);
+            return new Blank(disk.create(file), /* bytes= */ 0, /* writtenBytes= */ 0);
         }
         Files.move(spare.file(), file, StandardCopyOption.ATOMIC_MOVE);
         return new Blank(disk.open(file), spare.bytes(), ERASED_BYTES);

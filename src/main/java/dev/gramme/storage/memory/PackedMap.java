@@ -98,7 +98,7 @@ public final class PackedMap {
             cells.setInt(node, RIGHT, NONE);
             cells.setInt(node, KEY_LENGTH, key.length);
             cells.write(node, KEY, key);
-            root = insert(root, node, key, 0);
+            root = insert(root, node, key, /* depth= */ 0);
         } else {
             cells.resize(node, size);
         }

@@ -109,7 +109,8 @@ abstract class FileCheck implements ScrubTask {
             }
             // The node's own opening has found the damage, and has dealt with it as far as the disk has room. Only the
             // finding is left to record.
-            return ScrubSlice.damaged(0, ScrubFinding.now(path, -1, String.valueOf(reported.getMessage())));
+            return ScrubSlice.damaged(
+                    /* bytes= */ 0, ScrubFinding.now(path, /* offset= */ -1, String.valueOf(reported.getMessage())));
         }
     }
 
@@ -136,7 +137,7 @@ abstract class FileCheck implements ScrubTask {
         long offset = failed.bytes.lastOffset();
         String where = " (found by the scrub at byte " + offset + ")";
         return failed.pinned.quarantine().test(new StoreBrokenException(what + where, broken))
-                ? ScrubSlice.damaged(0, ScrubFinding.now(path, offset, what))
+                ? ScrubSlice.damaged(/* bytes= */ 0, ScrubFinding.now(path, offset, what))
                 : ScrubSlice.RETRY;
     }
 

@@ -46,7 +46,7 @@ final class LogCheck implements ScrubTask {
         try (FileChannel channel = FileChannel.open(segment.file(), StandardOpenOption.READ)) {
             return check(segment, channel);
         } catch (NoSuchFileException deletedByCheckpoint) {
-            return ScrubSlice.sound(0, 0, segments.hasNext());
+            return ScrubSlice.sound(/* rows= */ 0, /* bytes= */ 0, segments.hasNext());
         } catch (IOException failure) {
             throw new UncheckedIOException(segment.file() + " could not be read", failure);
         }

@@ -50,7 +50,8 @@ final class PartitionCheck extends FileCheck {
     @Override
     ScrubSlice missing() {
         files.reportMissing(partition);
-        return ScrubSlice.damaged(0, ScrubFinding.now(path, /* offset= */ -1, "the file " + path + " is missing"));
+        return ScrubSlice.damaged(
+                /* bytes= */ 0, ScrubFinding.now(path, /* offset= */ -1, "the file " + path + " is missing"));
     }
 
     @Override
@@ -77,7 +78,7 @@ final class PartitionCheck extends FileCheck {
         if (mismatch != null) {
             files.compaction().requestRebuild(partition);
             String what = "the file " + path + " " + mismatch + "; its index is built again";
-            return ScrubSlice.damaged(0, ScrubFinding.now(path, /* offset= */ -1, what));
+            return ScrubSlice.damaged(/* bytes= */ 0, ScrubFinding.now(path, /* offset= */ -1, what));
         }
         return ScrubSlice.sound(rows, /* bytes= */ 0, !indexCheck.isDone());
     }

@@ -92,7 +92,7 @@ public final class Scrub implements Runnable {
                     System.Logger.Level.WARNING,
                     "{0}; the scrub starts again with the first part",
                     damaged.getMessage());
-            return new ScrubProgress(0, now, 0);
+            return new ScrubProgress(/* next= */ 0, now, /* completeMillis= */ 0);
         }
     }
 
@@ -173,7 +173,7 @@ public final class Scrub implements Runnable {
             if (requested.isEmpty()) {
                 // All parts have just been read, so the regular scrub starts again.
                 long now = System.currentTimeMillis();
-                progress = new ScrubProgress(0, now, isRequestedWhole ? now : progress.completeMillis());
+                progress = new ScrubProgress(/* next= */ 0, now, isRequestedWhole ? now : progress.completeMillis());
             }
         }
     }

@@ -12,7 +12,8 @@ import java.nio.file.Path;
  * milliseconds since the epoch.
  *
  * @param next the part to read next
- * @param lastMillis when the part before it was read
+ * @param lastMillis when the part before it was read. The next is due a fixed time later, so frequent restarts neither
+ *     postpone nor hasten it
  * @param completeMillis when all parts had been read last; 0 for never
  */
 record ScrubProgress(int next, long lastMillis, long completeMillis) {
@@ -25,11 +26,15 @@ record ScrubProgress(int next, long lastMillis, long completeMillis) {
         file.write(out.toBytes().array());
     }
 
-    /** @throws DamagedFileException if the file is damaged */
+    /**
+     * @param nowMillis stands for the last read if there is no file, so that a new node waits the usual time before its
+     *     first part
+     * @throws DamagedFileException if the file is damaged
+     */
     static ScrubProgress read(Path file, long nowMillis) throws IOException {
         return AtomicFile.decode(
                 file,
-                new ScrubProgress(0, nowMillis, 0),
+                /* ifMissing= */ new ScrubProgress(/* next= */ 0, nowMillis, /* completeMillis= */ 0),
                 FORMAT,
                 FORMAT,
                 (in, format) ->

@@ -13,9 +13,12 @@ import java.util.List;
  */
 record ScrubSlice(long rows, long bytes, boolean more, List<ScrubFinding> found) {
     /** There was nothing to read. */
-    static final ScrubSlice NOTHING = new ScrubSlice(0, 0, /* more= */ false, List.of());
-    /** The file was replaced during the step, which must be repeated. */
-    static final ScrubSlice RETRY = new ScrubSlice(0, 0, /* more= */ true, List.of());
+    static final ScrubSlice NOTHING = new ScrubSlice(/* rows= */ 0, /* bytes= */ 0, /* more= */ false, List.of());
+    /**
+     * The node closed or replaced the file during the step, so the wrong bytes that it read prove no damage. The step
+     * is repeated on the current file.
+     */
+    static final ScrubSlice RETRY = new ScrubSlice(/* rows= */ 0, /* bytes= */ 0, /* more= */ true, List.of());
 
     ScrubSlice {
         found = List.copyOf(found);
@@ -27,6 +30,6 @@ record ScrubSlice(long rows, long bytes, boolean more, List<ScrubFinding> found)
 
     /** The task ends with this finding. */
     static ScrubSlice damaged(long bytes, ScrubFinding finding) {
-        return new ScrubSlice(0, bytes, /* more= */ false, List.of(finding));
+        return new ScrubSlice(/* rows= */ 0, bytes, /* more= */ false, List.of(finding));
     }
 }

@@ -8,7 +8,10 @@ package dev.gramme.storage.scrub;
 public interface ScrubTask {
     ScrubSlice next();
 
-    /** Called again and again while the scrub waits, so that the task does not keep disk space from being reused. */
+    /**
+     * Called again and again while the scrub waits for busy clients. A task that has pinned a version of a file may
+     * release it here, because the file can't reuse space meanwhile, and would grow with each write.
+     */
     default void releaseOutdated() {}
 
     /** Releases what the task keeps open between slices, whether or not it has finished. */

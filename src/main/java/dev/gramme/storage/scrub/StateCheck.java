@@ -55,6 +55,7 @@ final class StateCheck {
         for (; next != null; next = cursor.next()) {
             Key key = StateKeys.key(next.name());
             int leafOfKey = MerkleTree.leafOf(key.token(), partitions);
+            // The key belongs to another partition, or is out of order. Lookups go by the token, and would miss it.
             if (key.token().partition(partitions) != partition || leafOfKey < leaf) {
                 throw broken("has a key in the wrong place: " + StateFormat.fingerprint(next.name()));
             }

@@ -13,8 +13,8 @@ import java.nio.file.Path;
  * memtables exceed their share of the heap.
  *
  * @param partitions Q
- * @param replicas N of the first ring. Until a ring is saved, it tells whether other owners may have what a damaged
- *     file has lost
+ * @param replicas N of the first ring, which counts until a ring is saved. With 1, the node goes on with what is left
+ *     of a truncated file even if that may have deleted values, because no other owner has the data
  * @param intervalMillis with {@link Durability#INTERVAL}, the log is fsynced at least this often
  * @param loops how many data loops use the storage. Loop {@code i} owns the partitions {@code p} with {@code p % loops
  *     == i}

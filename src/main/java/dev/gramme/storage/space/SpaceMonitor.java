@@ -42,7 +42,9 @@ public final class SpaceMonitor {
     /** False if no reserve is configured. The node is then full only when the disk refuses a write. */
     private final boolean isEnforced;
 
+    /** Unlimited until the first measurement, so that nothing is refused for lack of one. */
     private volatile DiskBudget budget = new DiskBudget(0, Long.MAX_VALUE, 0, 0, 0, 0, 0);
+
     private volatile boolean isFull;
     private volatile boolean stopping;
 
@@ -117,6 +119,7 @@ public final class SpaceMonitor {
     private void maintain() {
         try {
             DiskBudget now = measure();
+            // The log's spare files only make fsyncs faster. Give up their room before clients' writes are refused.
             if (tightness() > 0) {
                 writer.deleteSpares();
             }

@@ -38,7 +38,7 @@ public final class MutationApplier {
     /**
      * Applies the mutations of one log entry. Readers see them when this returns, and keep seeing them if the log
      * refuses the entry, with one exception: dropping or quarantining a partition is undone, and so are the states
-     * that follow it in the same entry.
+     * that follow a quarantine in the same entry.
      *
      * @return the callback to use for this entry, which calls {@code done} in the end
      */

@@ -48,6 +48,8 @@ public record StartFiles(IncompletePartitionsFile incomplete, LogEndMarker logEn
         try {
             return LogEndMarker.read(directory.root());
         } catch (DamagedFileException damaged) {
+            // Nobody can tell now whether the log has lost its last segments, with writes to any partition. Record that
+            // before the marker is replaced, or a crash in between would leave no sign of it.
             incomplete.markAllIncomplete();
             onDamage.accept(String.valueOf(damaged.getMessage()));
             return LogEndMarker.create(directory.root());

@@ -33,6 +33,8 @@ public record StateAndHintStores(
      * @param startFiles the metadata files of the data directory
      * @param onDamagedPartition receives a sentence about each damaged partition file
      * @param onDamagedHints receives a sentence if the hint file is damaged
+     * @param admitted tells which writes the disk and the memory have room for now. Data loops ask before they write,
+     *     because a write that the log refuses later still stays in memory
      */
     public static StateAndHintStores open(
             StorageContext context,
@@ -52,6 +54,8 @@ public record StateAndHintStores(
             HintStore hints = new HintStore(hintFile, context.partitions(), memory);
             return new StateAndHintStores(context, states, files, hints, hintFile, startFiles.incomplete(), memory);
         } catch (StoreBrokenException unavailable) {
+            // The hints can't be read and counted now, so the start fails. The caller gets nothing to close, so release
+            // the file's lock and end the retries of its read here.
             hintFile.close();
             context.unavailableFiles().close();
             throw unavailable;
