@@ -227,34 +227,37 @@ final class UninformedWrite {
         ByPath<Tally> tallies = ByPath.ofTallies(after.tallies());
         for (Part unchanged : before.values()) {
             String path = unchanged.leaf().path();
-            Part withdrawn = unchanged.removedBy(stamp);
+            parts.add(unchanged.removedBy(stamp));
             for (Removal removal : unchanged.removals()) {
                 if (!repeated.isSameChange(removal.by(), stamp)) {
                     passOn(removal, unchanged, parts, read);
-                    withdrawn = resetOriginals(withdrawn, removal.by(), tallies.at(path), read.seen());
+                    resetOriginals(parts.at(path), removal.by(), tallies.at(path), read.seen());
                 }
             }
-            parts.add(withdrawn);
         }
         return Document.of(after.context(), parts.toList(), tallies.toList(), after.changes());
     }
 
     /**
-     * Passes the removal of a rewritten number on to the tallies that it stood for. If the client had read them only
-     * through another uninformed write, they were still shown after that removal. The returned copy of the number
-     * notes this for {@link ReadDocument}, as a removal that names the last increment.
+     * Passes the removal of a rewritten number on to the tallies that it stood for. A node that lacked a link of the
+     * chain of uninformed writes still showed them after that removal. The withdrawn copies of the number note this for
+     * {@link ReadDocument}, as a removal that names the last increment.
      */
-    private Part resetOriginals(Part number, Stamp removal, List<Tally> originals, CausalContext seen) {
-        Part noted = number;
+    private void resetOriginals(List<Part> field, Stamp removal, List<Tally> originals, CausalContext seen) {
         for (int i = 0; i < originals.size(); i++) {
             Tally tally = originals.get(i);
             Tally.Point last = tally.lastKnownIn(seen);
             originals.set(i, tally.resetBy(removal.dot(), seen, last));
-            if (!originals.get(i).equals(tally) && last.counter() > write.read().contiguousCounterOf(tally.actor())) {
-                noted = noted.with(new Removal(removal, new Dot(tally.actor(), last.counter())));
+            if (!originals.get(i).equals(tally)) {
+                Removal note = new Removal(removal, new Dot(tally.actor(), last.counter()));
+                boolean isDirect = last.counter() <= write.read().contiguousCounterOf(tally.actor());
+                field.replaceAll(part -> part.isRemovedBy(part.written())
+                                && part.isRemovedBy(removal)
+                                && !(isDirect && part.written().equals(stamp))
+                        ? part.with(note)
+                        : part);
             }
         }
-        return noted;
     }
 
     private static boolean isSame(Leaf one, Leaf other) {

@@ -98,6 +98,8 @@ class ShortHistoriesTest {
                 // A late copy stands in for a part that an uninformed write has rewritten.
                 "ADD@0 EDIT_ACROSS@3<0 RECEIVE@0<3 EDIT_ACROSS@3<0 RETRY@1 RECEIVE@1<0 EDIT_ACROSS@3<1"
                         + " EDIT_ACROSS@2<3 SAVE_AGAIN@3 FORGET@1",
+                // A removal reaches an increment through two writes, and a client has read only the later one.
+                "ADD@3 EDIT_ACROSS@1<3 EDIT@1 RETRY@0 REMOVE@0 RECEIVE@0<3 EDIT_ACROSS@2<0",
                 // Settling repeats a reset at the sum of 10.
                 "EDIT_ACROSS@0<1 ADD@0 SAVE_AGAIN@1 ADD@0 EDIT_ACROSS@1<0 EDIT_ACROSS@0<1 REMOVE@0 ADD@0"
                         + " EDIT_ACROSS@0<1 EDIT_ACROSS@1<0"
