@@ -66,7 +66,8 @@ public final class Admission {
 
     /**
      * A quorum of owners needs a ring that a majority of the members has confirmed; for a local quorum, a majority of
-     * this site. A sloppy quorum needs no confirmation.
+     * this site. Otherwise this node may have been removed while it was away, and count nodes that no longer own the
+     * key. A sloppy quorum promises no overlap, and so needs no confirmation.
      */
     private static boolean isConfirmedFor(Quorum quorum, ClusterView view) {
         return !quorum.isStrict() || (quorum == Quorum.LOCAL ? view.isCurrentInSite() : view.isCurrent());
@@ -157,6 +158,8 @@ public final class Admission {
             return failed(Failure.UNAVAILABLE, self + RING_UNCONFIRMED);
         }
         ClusterView view = event.cluster().view();
+        // An absent member was evicted from the ring, but keeps its data, so a quorum of all owners may still need it.
+        // The test only saves working out W at other times.
         if (view.topology().evicted() != null) {
             int w = QuorumRules.ofPut(
                     request.write().options(),

@@ -33,12 +33,18 @@ public final class BundleSizes {
         bytesByKey.clear();
     }
 
-    /** Whether a put that begins now may be part of a batch. */
+    /**
+     * Whether a put that begins now may be part of a batch. It then sends no delta, which a node might be able to apply
+     * for only some of the batch's records.
+     */
     public boolean mayBeInBatch(Key key) {
         return isCounting && key.isRecord();
     }
 
-    /** The size of a new state is known only once it is written, so the last put may exceed the bound. */
+    /**
+     * The size of a new state is known only once it is written, so the last put may exceed the bound. The test for an
+     * empty map only saves building the parent's key.
+     */
     public boolean hasRoomFor(Key key) {
         return bytesByKey.isEmpty() || !key.isRecord() || bytesByKey.getOrDefault(parentOf(key), 0L) < MAX_BYTES;
     }

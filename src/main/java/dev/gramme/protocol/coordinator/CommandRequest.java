@@ -25,7 +25,8 @@ public record CommandRequest(ReplyTarget replyTarget, KeyCommand command, int pa
     public static CommandRequest of(ReplyTarget replyTarget, KeyCommand command, EventContext event) {
         BucketProperties bucket = event.cluster().bucket(command.key().bucket());
         int partition = event.cluster().partitionOf(command.key());
-        // Preconditions mark a put as strong, also for a coordinator that has not heard of the bucket yet.
+        // Preconditions mark a put as strong, also for a coordinator that has not heard of the bucket yet. That one
+        // would otherwise write it as a plain put, and bypass Paxos.
         KeyCommand marked = bucket.policy() == ConflictPolicy.STRONG
                         && command instanceof PutCommand put
                         && !(put.mode() instanceof Preconditions)
@@ -82,7 +83,11 @@ public record CommandRequest(ReplyTarget replyTarget, KeyCommand command, int pa
         return command instanceof PutCommand put ? InternalClient.sizeBytes(put.action()) : 0;
     }
 
-    /** Whether this is a strong write that returns an item or a document, which only its proposer is sure to know. */
+    /**
+     * Whether this is a strong write that returns an item or a document, which only its proposer is sure to know. Such
+     * a write is not hedged: a second proposer would recognise it as a duplicate, but the key may have had no room for
+     * its result. A renewal of an expiry returns no document.
+     */
     public boolean returnsResult() {
         if (!(command instanceof PutCommand put)) {
             return false;

@@ -15,7 +15,8 @@ public record CoordinatorLimits(
         NodeId self, int maxRequests, int maxInFlightPerPeer, int hedgeCapMillis, int replicaTimeoutMillis) {
     /**
      * An answered request may linger, to wait for its remaining replicas. The loop has room for this many lingering
-     * requests for each of {@code maxRequests}.
+     * requests for each of {@code maxRequests}. With no bound, one slow replica would let them fill the heap. If they
+     * counted as unanswered, it would get new requests refused although their quorums are fast.
      */
     static final int LINGERING_PER_REQUEST = 4;
 }

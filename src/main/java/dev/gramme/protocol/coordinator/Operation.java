@@ -84,7 +84,11 @@ public abstract class Operation {
     /** Tells what the unanswered operation waits for, unless that is another operation. Changes nothing. */
     public void describeWait(Wait.Observer observer) {}
 
-    /** False if another node coordinates the request, and so chooses the owners. */
+    /**
+     * False if another node coordinates the request, and so chooses the owners. A ring change waits for the requests
+     * that chose their owners by an earlier topology ({@link OperationTable#isCaughtUp}), but need not wait for a
+     * merely forwarded one.
+     */
     public boolean isCoordinatedHere() {
         return true;
     }

@@ -79,7 +79,9 @@ public final class OperationTable {
     }
 
     /**
-     * Starts a request that was admitted before: {@link #isFull} is false meanwhile.
+     * Starts a request that was admitted before: {@link #isFull} is false meanwhile. The forwarded puts of a batch need
+     * this when they come back to this node one by one, or a table that fills up in between would refuse only some of
+     * them.
      *
      * @param start returns null if the request has begun, else why not
      */
@@ -109,7 +111,10 @@ public final class OperationTable {
         coordinated += operation.isCoordinatedHere() ? 1 : 0;
     }
 
-    /** Adds the next stage of a request, for which a ring change waits as it did for the finished stage. */
+    /**
+     * Adds the next stage of a request, such as the gets of a listing after its pages. It inherits the epoch, because
+     * it builds on the answers of the owners that the first stage chose. So a ring change goes on waiting for it.
+     */
     public void addAfter(Operation finished, Operation next) {
         stepped(finished);
         add(next);
@@ -118,7 +123,9 @@ public final class OperationTable {
     }
 
     /**
-     * Starts a request that is to take the place of {@code operation}, which does not count meanwhile.
+     * Starts a request that is to take the place of {@code operation}, as when this node coordinates a put that it had
+     * forwarded in vain. The old operation does not count meanwhile, or a full table would refuse the request although
+     * it adds none.
      *
      * @param start returns null if the new request has begun, else why not
      */

@@ -38,12 +38,19 @@ public final class PeerLatency {
         this.maxInFlight = maxInFlight;
     }
 
-    /** The delay of the writes that this peer stores. */
+    /**
+     * The delay of the writes that this peer stores. An answered put waits that long for it, rather than make a hint
+     * for a version that is about to be stored.
+     */
     public UsualLatency writesOf(NodeId node) {
         return of(node).writes;
     }
 
-    /** Adjusts the size of the strong writes that this peer has yet to answer, and returns the new total. */
+    /**
+     * Adjusts the size of the strong writes that this peer has yet to answer, and returns the new total. While that is
+     * large, further writes to the peer are not hedged: they are late because they queue, and a second proposer would
+     * only compete with it.
+     */
     public long addProposedBytes(NodeId node, int bytes) {
         Peer peer = of(node);
         peer.proposedBytes += bytes;

@@ -27,17 +27,25 @@ public interface Proposer {
     /**
      * Carries out a command with the next round of its key.
      *
-     * @param mayHaveActed whether another owner has the command too
+     * @param mayHaveActed whether another owner has the command too. A failure of the round must then be reported as
+     *     indeterminate, because that owner may apply it
      * @return null if the command will be answered; otherwise why this node can't propose it
      */
     PutOutcome.@Nullable Failed propose(
             CommandRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context);
 
-    /** Returns what a read finds if a majority holds this state; null if that still takes a round. */
+    /**
+     * Returns what a read finds if a majority holds this state; null if that still takes a round. That is so if a
+     * proposal is in progress, or if the value has expired and the owners have yet to agree that it is gone. A listing
+     * must then get the key.
+     */
     @Nullable
     Version versionAtRest(VersionSet state, long wallMillis);
 
-    /** This node's identity in ballots. It changes whenever the node may have forgotten a vote. */
+    /**
+     * This node's identity in ballots. It changes whenever the node may have forgotten a vote. A listing that sees it
+     * change while it compares the owners' states must not rely on that comparison.
+     */
     long actor();
 
     /** Returns the refusal for a key of this partition when too many of its owners are down. */

@@ -35,7 +35,10 @@ public final class QuorumRules {
         return owners > 0 && isPossible(r, ring.replicas()) ? Math.min(r, owners) : r;
     }
 
-    /** Returns the R of a page of keys. By default, a strict listing also overlaps with sloppy and local writes. */
+    /**
+     * Returns the R of a page of keys. A strict listing without an R of its own asks so many owners that it also
+     * overlaps with sloppy and local writes. A majority could miss a key that only one site has stored so far.
+     */
     public static int ofListing(RequestOptions options, BucketProperties bucket, ClusterView view, int partition) {
         int r = ofGet(options, bucket, view, partition);
         return options.quorum() == Quorum.STRICT && options.r() == 0 ? Math.max(r, bucket.ownersToMeetWrites(view)) : r;
@@ -66,8 +69,9 @@ public final class QuorumRules {
     }
 
     /**
-     * Returns the evicted member without which a request can't be served; null if there is none. A strict quorum of all
-     * N owners promises to overlap with any single owner, and the evicted one may still serve such requests alone.
+     * Returns the evicted member without which a request can't be served; null if there is none. Such a member was
+     * taken out of the ring in its absence, but keeps its data. Cut off and unaware, it may still serve strict requests
+     * with a quorum of 1, and a quorum of all N owners promises to overlap with those.
      *
      * @param needed R or W
      */

@@ -141,7 +141,8 @@ public final class ReplicaSelector {
         List<NodeId> owners = new ArrayList<>(view.topology().settled().owners(partition));
         owners.removeIf(owner -> !view.mayAnswer(owner));
         // Suspects come last, and before them owners with a full disk, which can still read. An owner that leaves comes
-        // after those that stay, because nodes that have ended the ring change refuse it.
+        // after those that stay, because nodes that have ended the ring change refuse it. That ranks only the writable
+        // owners: the others are last resorts anyway, whether or not they leave.
         owners.sort(Comparator.comparing((NodeId owner) -> !view.isReadable(owner))
                 .thenComparing(owner -> !view.isWritable(owner))
                 .thenComparing(owner ->

@@ -18,7 +18,10 @@ public interface SharedVersions {
     /** Notes that a put has written its version here and waits for W replicas. Later changes now wait for it. */
     void written(PutRequest request);
 
-    /** Whether any change waits for this put, so that {@link #beginWaiting} would begin another one. */
+    /**
+     * Whether any change waits for this put, so that {@link #beginWaiting} would begin another one. That reads the
+     * document and may block on the disk, so the put's last step must then not run on a network thread.
+     */
     boolean isAnyWaitingFor(PutRequest request);
 
     /** Carries out the changes that wait for this put, because it has its outcome or takes too long. */

@@ -38,7 +38,11 @@ public record Wait(Kind kind, List<NodeId> nodes) {
     public interface Observer {
         void waits(Key key, Wait wait);
 
-        /** Returns the lock in this node's state of the key; null if there is none, or the state is not in memory. */
+        /**
+         * Returns the lock in this node's state of the key; null if there is none, or the state is not in memory. A
+         * node that has forwarded a command can't see why the proposer is silent. With this it reports a transaction's
+         * lock, instead of blaming that node.
+         */
         @Nullable
         KeyLock knownLock(Key key);
     }

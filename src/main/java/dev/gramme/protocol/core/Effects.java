@@ -47,7 +47,10 @@ public interface Effects {
 
     void count(MetricEvent metricEvent);
 
-    /** Reports that two copies of one version of {@code key} differ, so one of them was altered by a fault. */
+    /**
+     * Reports that two copies of one version of {@code key} differ, so one of them was altered by a fault. The node
+     * warns the operator, because the owners will converge on one of the two, which may be the wrong one.
+     */
     void versionAltered(Key key);
 
     /**
@@ -88,7 +91,10 @@ public interface Effects {
      */
     void exchangeEnded(ExchangeReport exchangeReport, int left);
 
-    /** Asks all members to check their indexes against the values. */
+    /**
+     * Asks all members to check their indexes against the values. This is needed after a loss of data or a ring change,
+     * either of which may have dropped index updates that were not delivered yet.
+     */
     void requestIndexCheck();
 
     /** Reports the end of a purge round that this node has led. */

@@ -74,12 +74,16 @@ public sealed interface Mutation {
         }
     }
 
-    /** Changes nothing. When it is durable, so is everything written before it. */
+    /**
+     * Changes nothing. When it is durable, so is everything written before it. A rebuild or a transfer waits for one
+     * before it reports its end. It may have skipped keys that were equal only in memory, and a crash would lose those.
+     */
     record Barrier(int partition) implements Mutation {}
 
     /**
      * Removes those of {@code keys} whose state still has the given digest when this is carried out. In the same atomic
-     * step the purged fence of the partition rises to {@code purgedFence}, if it was lower.
+     * step the purged fence of the partition rises to {@code purgedFence}, if it was lower. The digest spares a key
+     * that was written again after the owners agreed to purge it.
      */
     record Purge(int partition, PurgeFence purgedFence, List<KeyDigest> keys) implements Mutation {}
 

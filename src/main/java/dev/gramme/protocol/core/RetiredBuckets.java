@@ -10,7 +10,9 @@ import dev.gramme.protocol.codec.Formats;
  *
  * <p>The bucket of a deleted table is <em>retired</em>. A node that knows this sets a bit in the ids of its requests
  * for that bucket and its indexes. An id is chosen when an operation begins, so the bit is missing from all requests of
- * one that began before the news.
+ * one that began before the news. Other nodes refuse such requests. Otherwise a client's write could be acknowledged in
+ * a table that is gone, instead of reaching a new one of the same name. Requests with the bit pass, as they must to
+ * empty the bucket.
  */
 public final class RetiredBuckets {
     /** Lies above the other parts of an id. Older versions repeat it in their replies, and otherwise ignore it. */

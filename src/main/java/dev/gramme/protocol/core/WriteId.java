@@ -11,7 +11,11 @@ package dev.gramme.protocol.core;
  * restart, so it is never stored or sent.
  */
 public record WriteId(long value) {
-    /** Whether this write was started before {@code other}. */
+    /**
+     * Whether this write was started before {@code other}. Writes do not always end in that order: a full queue fails
+     * one at once, while an earlier one of the same key is still on its way. The replica must not take the earlier
+     * one's success for a repair of that failure.
+     */
     public boolean isBefore(WriteId other) {
         return value < other.value;
     }

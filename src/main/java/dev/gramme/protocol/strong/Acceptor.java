@@ -172,11 +172,11 @@ public final class Acceptor {
         Ballot ballot = ballotOf(request);
         // Lamport 2001, 2.2, P1a: an acceptor takes part in a ballot only if it has promised no higher one.
         if (!(request instanceof VoteRequest.Look) && lowest.isAbove(ballot)) {
-            return new CastVote(Vote.outbid(request.id(), lowest), null, null);
+            return new CastVote(Vote.outbid(request.id(), lowest), /* writeId= */ null, /* delta= */ null);
         }
         VersionSet after = stateAfter(request, held);
         if (after == null) {
-            return new CastVote(Vote.withoutBase(request.id(), ballot), null, null);
+            return new CastVote(Vote.withoutBase(request.id(), ballot), /* writeId= */ null, /* delta= */ null);
         }
         return lacksHistory(from, request, after, cluster)
                 ? abstain(request, ReplicaStatus.NOT_OWNER)
@@ -242,7 +242,10 @@ public final class Acceptor {
         };
     }
 
-    /** Stores the state after the vote, unless it is stored already, and returns the vote. */
+    /**
+     * Stores the state after the vote, unless it is stored already, and returns the vote. A full disk still stores the
+     * votes that deletes need ({@link DiskReserve}), or it could never be emptied.
+     */
     private CastVote grant(
             VoteRequest request,
             ReplicaStatus status,
@@ -301,6 +304,6 @@ public final class Acceptor {
     }
 
     private static CastVote abstain(VoteRequest request, ReplicaStatus why) {
-        return new CastVote(Vote.abstention(request.id(), why), null, null);
+        return new CastVote(Vote.abstention(request.id(), why), /* writeId= */ null, /* delta= */ null);
     }
 }

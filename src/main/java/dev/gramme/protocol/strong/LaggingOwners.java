@@ -57,7 +57,8 @@ final class LaggingOwners {
         }
         long ring = event.cluster().view().topology().latest().version();
         // Read this node's own state. A Look changes nothing, and returns the state if it names no digest (0).
-        VersionSet own = acceptor.vote(context.self(), new VoteRequest.Look(0, key, ring, 0), event)
+        VersionSet own = acceptor.vote(
+                        context.self(), new VoteRequest.Look(/* id= */ 0, key, ring, /* knownDigest= */ 0), event)
                 .vote()
                 .state();
         // If another node has prepared or proposed since, this node's state is no longer its own latest proposal, and

@@ -31,7 +31,7 @@ final class LargeRounds {
         this.budget = new ByteBudget(Math.max(BASE_BYTES, ByteBudget.scaled(BASE_BYTES, heapBytes) / loops));
     }
 
-    /** Returns false if the key must wait. Its state is not read again while it does. */
+    /** Returns false if the key must wait. Its retries do not read the state again, which may have megabytes. */
     boolean tryReserve(Key key, LongSupplier stateBytes) {
         if (budget.isFull() && waiting.contains(key)) {
             return false;

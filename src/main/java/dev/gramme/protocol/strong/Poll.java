@@ -99,6 +99,7 @@ final class Poll {
                 event.out().send(owner, brief, deadlineNanos);
             } else if (request instanceof VoteRequest.Prepare prepare
                     && !view.understands(owner, Formats.HISTORY_LEASES)) {
+                // An older owner could not decode the Prepare's stream time, so it gets one without.
                 event.out().send(owner, prepare.forOlderMembers(), deadlineNanos);
             } else {
                 event.out().send(owner, request, deadlineNanos);

@@ -89,7 +89,11 @@ final class RecentRequests {
                 nowSeconds - new ByteReader(all, index * ENTRY_BYTES + Long.BYTES, Integer.BYTES).int32("time"));
     }
 
-    /** Whether a request of this age may have been dropped, by a proposer whose clock is ahead. */
+    /**
+     * Whether a request of this age may have been dropped, by a proposer whose clock is ahead. Not finding it then
+     * proves nothing, and applying it could be the second time. Only a busy key, which has more requests than it keeps
+     * for a day, forgets within the short window.
+     */
     boolean mayHaveForgotten(long ageMillis) {
         boolean isBusy = entries.size() >= window.strongRequests() * ENTRY_BYTES;
         return ageMillis + window.skewMillis() > (isBusy ? window.strongMillis() : RetryWindow.DAY_MILLIS);

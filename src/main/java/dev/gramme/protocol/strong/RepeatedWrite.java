@@ -134,7 +134,10 @@ final class RepeatedWrite {
         };
     }
 
-    /** Returns how many bytes of DynamoDB items {@link #outcome} has to process. */
+    /**
+     * Returns how many bytes of DynamoDB items {@link #outcome} has to process. They count towards the round's limit,
+     * or many retries on a large item could hold up the loop.
+     */
     long itemBytes() {
         return command.action() instanceof Action.ItemChange change && isAnsweredFromCurrentItem()
                 ? change.write().size() + current.content().value().size()

@@ -51,6 +51,8 @@ public final class RestoredVersions {
         boolean isRenewed = lead == 0
                 && backedUp.content().expiresMillis()
                         > Math.max(wallMillis, current.content().expiresMillis());
+        // A restored version is no rival: it came from a backup too, and not from a concurrent request. Otherwise the
+        // later of two backed-up writes could lose just because it is restored second.
         boolean mayHaveLost = !restore.isForeign()
                 && !isSuccessor
                 && !isRestored(current)

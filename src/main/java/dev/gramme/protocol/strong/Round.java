@@ -150,7 +150,8 @@ final class Round extends Operation {
         }
         Majority majority = Majority.of(event.cluster().view(), partition);
         // Read this node's own state. A Look changes nothing, and returns the state if it names no digest (0).
-        Vote ownVote = acceptor.vote(context.self(), new VoteRequest.Look(id, key, majority.ring(), 0), event)
+        Vote ownVote = acceptor.vote(
+                        context.self(), new VoteRequest.Look(id, key, majority.ring(), /* knownDigest= */ 0), event)
                 .vote();
         if (!ownVote.isGranted()) {
             fail(LocalProposer.abstention(ownVote.status(), context.self()), event);

@@ -142,7 +142,7 @@ public final class StrongKeyMachine {
     /** Returns the only version of a strong key. Of several from before the bucket was strong, the latest counts. */
     public static Version versionOf(VersionSet state) {
         if (state.isEmpty()) {
-            return new Version(Register.NEVER_WRITTEN, 0, Content.delete());
+            return new Version(Register.NEVER_WRITTEN, /* time= */ 0, Content.delete());
         }
 
         VersionSet resolved = DocumentState.resolve(state, ConflictPolicy.STRONG);
@@ -242,7 +242,7 @@ public final class StrongKeyMachine {
         }
         Content returnedValue = LockedValue.encode(current, showsValue);
         itemBytes += returnedValue.value().size();
-        return outcomes.written(new Version(lock.dot(), current.time(), returnedValue), true);
+        return outcomes.written(new Version(lock.dot(), current.time(), returnedValue), /* returnsValue= */ true);
     }
 
     /** Drops the lock, and writes the new value if there is one. A release of any other lock does nothing. */
@@ -255,7 +255,7 @@ public final class StrongKeyMachine {
             }
             deleteIfExpired();
         }
-        return outcomes.written(current, false);
+        return outcomes.written(current, /* returnsValue= */ false);
     }
 
     /**
@@ -269,7 +269,7 @@ public final class StrongKeyMachine {
     private PutOutcome trim(Action.Trim trim) {
         if (trim.last() instanceof Dot last) {
             unsent.trim(last);
-            return outcomes.written(current, false);
+            return outcomes.written(current, /* returnsValue= */ false);
         }
         return outcomes.withResult(unsent.oldest(current, trim.maxBytes()).encode(), current.time());
     }
@@ -305,7 +305,7 @@ public final class StrongKeyMachine {
             }
             deleteIfExpired();
         }
-        return outcomes.written(current, false);
+        return outcomes.written(current, /* returnsValue= */ false);
     }
 
     /**
@@ -317,7 +317,9 @@ public final class StrongKeyMachine {
         if (!hasValue()) {
             change(RestoredVersions.restored(ended, current), /* isExpiry= */ false);
         }
-        return hasValue() && current.content().expiresMillis() == 0 ? LOCKED : outcomes.written(current, false);
+        return hasValue() && current.content().expiresMillis() == 0
+                ? LOCKED
+                : outcomes.written(current, /* returnsValue= */ false);
     }
 
     /** Runs {@code write} if the command's conditions hold, unless an earlier attempt has decided its outcome. */
@@ -391,7 +393,9 @@ public final class StrongKeyMachine {
             Invariants.check(lock == null, "no write renews a locked value");
             unsent.checkSize(current.content());
             long expires = Math.max(current.content().expiresMillis(), asked.expiresMillis());
-            change(new Version(current.dot(), current.time(), current.content().withExpiry(expires)), false);
+            change(
+                    new Version(current.dot(), current.time(), current.content().withExpiry(expires)),
+                    /* isExpiry= */ false);
         }
         return done(command, proposed);
     }
@@ -447,11 +451,11 @@ public final class StrongKeyMachine {
 
     /** Returns the outcome of a read that has found more than half of the owners with this state. */
     public static PutOutcome found(VersionSet settled, NodeId reader, int votes) {
-        return new Outcomes(reader, votes).written(versionOf(settled), true);
+        return new Outcomes(reader, votes).written(versionOf(settled), /* returnsValue= */ true);
     }
 
     /** Returns the outcome of such a read of the unsent changes. */
     static PutOutcome found(UnsentChanges.Oldest oldest, NodeId reader, int votes) {
-        return new Outcomes(reader, votes).withResult(oldest.encode(), 0);
+        return new Outcomes(reader, votes).withResult(oldest.encode(), /* time= */ 0);
     }
 }

@@ -90,7 +90,8 @@ final class StrongRead extends Operation {
         this.acceptor = proposer.acceptor();
         this.context = context;
         this.majority = Majority.of(view, partition);
-        this.candidates = ReplicaSelector.replicas(view.forReads(partition), context.self(), true, context.latency());
+        this.candidates = ReplicaSelector.replicas(
+                view.forReads(partition), context.self(), /* strict= */ true, context.latency());
         ReplicaSelector.moveSlowOwnersBack(
                 candidates,
                 partition,
@@ -282,14 +283,14 @@ final class StrongRead extends Operation {
 
     @Override
     public void undeliverable(NodeId to, EventContext event) {
-        answered(to, false, event);
+        answered(to, /* agrees= */ false, event);
     }
 
     @Override
     public void viewChanged(EventContext event) {
         for (NodeId owner : List.copyOf(waiting)) {
             if (!event.cluster().view().mayAnswer(owner)) {
-                answered(owner, false, event);
+                answered(owner, /* agrees= */ false, event);
             }
         }
     }

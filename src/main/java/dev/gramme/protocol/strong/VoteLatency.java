@@ -15,7 +15,10 @@ final class VoteLatency {
     private long lastNanos;
     private long endedNanos = Long.MIN_VALUE;
 
-    /** Notes that a vote is durable. Returns how long it took, up to a limit, as an estimate for other replicas. */
+    /**
+     * Notes that a vote is durable. Returns how long it took, up to a limit. The round expects the other owners' disks
+     * to need about as long.
+     */
     long ended(long beganNanos, long nowNanos) {
         previousNanos = lastNanos;
         lastNanos = Math.min(nowNanos - beganNanos, MAX_NANOS);
@@ -25,7 +28,7 @@ final class VoteLatency {
 
     /**
      * Whether votes still become durable at their recent pace. The disk counts as stalled if none has for twice as long
-     * as the last one took.
+     * as the last one took. An idle disk looks the same, so a proposer that asks this stays silent when in doubt.
      */
     boolean isAdvancing(long nowNanos) {
         return nowNanos < endedNanos + 2 * lastNanos;

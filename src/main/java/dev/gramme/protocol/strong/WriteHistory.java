@@ -36,7 +36,8 @@ record WriteHistory(List<Write> writes, long committedTime, long forgottenBefore
     /**
      * Whether this history has the writes of {@code earlier} in the same order, followed by further ones. Either may
      * have forgotten its beginning, so B C D continues A B C, but A B D does not. If the last write of {@code earlier}
-     * is missing here, it must be old enough to have been forgotten, and so must all before it.
+     * is missing here, it must be old enough to have been forgotten, and so must all before it. Histories that part
+     * show rival proposals, and restoring the backup's could undo the write that was acknowledged.
      */
     boolean continues(WriteHistory earlier) {
         if (earlier.writes.isEmpty()) {
@@ -46,6 +47,8 @@ record WriteHistory(List<Write> writes, long committedTime, long forgottenBefore
         List<Long> theirs = earlier.keyHashes();
         int end = own.lastIndexOf(theirs.getLast()) + 1;
         if (end == 0) {
+            // The oldest writes are forgotten first. If this history has an earlier one but lacks the last, it has not
+            // forgotten that, but has taken another path.
             return earlier.writes.getLast().seconds < forgottenBeforeSeconds && sharesNoWriteWith(earlier);
         }
         int shared = Math.min(end, theirs.size());

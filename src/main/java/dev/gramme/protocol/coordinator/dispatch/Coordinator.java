@@ -236,6 +236,9 @@ public final class Coordinator {
      */
     public void renew(long client, Renewal renewal, EventContext event) {
         PutRequest request = PutRequest.of(new ReplyTarget.Client(client), renewal, event);
+        // A member with an older version can't handle a changed expiry. But the retry of a write also comes as a
+        // renewal, which only stores what was read at W nodes and moves no expiry. That must work in a mixed cluster
+        // too.
         Optional<Rejection> rejection = event.cluster().view().rejectionOf("renewing an expiry", Formats.RENEWALS);
         // The renewal was made for a bucket that was not strong. Carried out now, it would bypass Paxos.
         if (event.cluster().policy(renewal.key()) == ConflictPolicy.STRONG) {

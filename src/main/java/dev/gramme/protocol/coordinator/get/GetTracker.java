@@ -35,6 +35,11 @@ public record GetTracker(int needed, int asked, int replies, int refusals, int i
         return new GetTracker(needed, asked + 1, replies, refusals, incomplete, merged);
     }
 
+    /**
+     * Merges a state that counts. If one reply shows that a sibling in another has been replaced, the result remembers
+     * that write's idempotency key. The node that replaced it may never have seen that key, and a retry of the write
+     * would otherwise pass for a new one.
+     */
     public GetTracker withReply(VersionSet state) {
         return new GetTracker(needed, asked, replies + 1, refusals, incomplete, merged.mergeAndRemember(state));
     }

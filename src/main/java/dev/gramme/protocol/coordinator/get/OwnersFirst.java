@@ -54,7 +54,8 @@ final class OwnersFirst {
     }
 
     /**
-     * Returns until when the get waits; {@code Long.MIN_VALUE} if it awaits no owner.
+     * Returns until when the get waits; {@code Long.MIN_VALUE} if it awaits no owner. A result without any version
+     * waits longest, because fallbacks answer just so for a key that exists, and the client would hear "not found".
      *
      * @param usualNanos the end of the usual wait
      */

@@ -58,7 +58,8 @@ final class ReadRepair {
     }
 
     /**
-     * Whether {@code found} lacks versions, and the puts of all of them may still be in progress.
+     * Whether {@code found} lacks versions, and the puts of all of them may still be in progress. A replica that has
+     * all versions but differs otherwise, as in a renewed expiry, does not qualify, and is repaired.
      *
      * @param recentSinceMillis the put of a version from this wall-clock time or later may still be in progress
      */

@@ -144,6 +144,7 @@ final class ReplicaReader {
         }
     }
 
+    /** Asks all owners that are left, ahead of any fallback, because only an owner can confirm that a key is absent. */
     void askRemainingOwners(EventContext event) {
         Ring ring = event.cluster().view().ring();
         candidates.subList(next, candidates.size()).sort(Comparator.comparing(node -> !ring.owns(node, partition)));
@@ -253,7 +254,10 @@ final class ReplicaReader {
         askForState(attempt, event);
     }
 
-    /** Adapts the candidates to a new view. A strict get adds no owners of another ring than it began with. */
+    /**
+     * Adapts the candidates to a new view. A strict get adds no owners of another ring than it began with. Its R
+     * answers must come from one set of owners, or they need not overlap with a write.
+     */
     void updateCandidates(EventContext event) {
         ClusterView view = event.cluster().view();
         if (!request.strict() || request.strictRing() == view.ring().version()) {

@@ -30,7 +30,8 @@ import java.util.TreeSet;
  * <p>This operation asks all members for their <i>last dots</i>, the highest of each actor so far, and joins the
  * answers into one causal context, which covers the earlier writes and no later one.
  *
- * <p>The result lacks the dots of members that are down or stay silent.
+ * <p>The result lacks the dots of members that are down or stay silent. The delete does not fail for that: it judges
+ * their versions by their timestamps instead, which is less exact.
  */
 public final class DotsOperation extends Operation {
     /** Times that a member is asked if it is silent or unreachable: the connection may come back at once. */

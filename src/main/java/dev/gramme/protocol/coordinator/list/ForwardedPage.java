@@ -103,6 +103,8 @@ final class ForwardedPage extends Operation {
         if (!(message instanceof ListReply.Keys reply && waiting.remove(from))) {
             return;
         }
+        // Any other status means that the owner could not merge a majority's pages, and does not say why. Listing here
+        // either succeeds or finds the error that the client should get.
         if (reply.status() == ReplicaStatus.OK) {
             hedge.answered(from, waiting, event);
             isOver = true;

@@ -56,7 +56,7 @@ sealed interface ListPlan {
             return new Refused(refusal);
         }
 
-        // If there are fewer owners than R, no other node can have missed or kept a write.
+        // A cluster may have fewer members than R. All its owners then suffice, or no listing could ever succeed.
         int needed =
                 Math.min(r, cluster.view().ring().owners(command.partition()).size());
         List<NodeId> owners =

@@ -12,9 +12,12 @@ import java.util.function.Function;
  * the decided version.
  *
  * @param owners the R of the listing
- * @param fence the lowest of the pages' fences
- * @param isStrong whether the states were compared as a {@link StrongPage}
- * @param toAnswer turns the keys, once they are read, into the client's answer
+ * @param fence the lowest of the pages' fences. It goes with each state to its reader, so that replicas can refuse a
+ *     write that builds on a state from before a purge, which could bring a deleted value back
+ * @param isStrong whether the states were compared as a {@link StrongPage}. An owner has then decided that their values
+ *     have not expired, and this node must not judge that again by its own clock
+ * @param toAnswer turns the keys, once they are read, into the client's answer. A sorted listing needs this to order
+ *     its items by the values that were read
  */
 record MergedPage(
         KeyPage page,

@@ -91,11 +91,13 @@ final class PageCompletion extends Operation {
     }
 
     private GetOutcome.Read readOf(VersionSet agreed, ConflictPolicy policy, long wallMillis) {
+        // The state is the one version that the owners have decided. Resolving it like any other would judge its expiry
+        // again, by this node's clock. An empty state has no version to take, and reads as "not found" below.
         if (merged.isStrong() && !agreed.siblings().isEmpty()) {
             return GetOutcome.Read.ofStrongKey(agreed.siblings().getFirst(), merged.owners());
         }
         VersionSet resolved = DocumentState.resolve(agreed, policy, wallMillis);
-        return new GetOutcome.Read(resolved, wallMillis, null, merged.owners(), agreed, merged.fence());
+        return new GetOutcome.Read(resolved, wallMillis, /* fastest= */ null, merged.owners(), agreed, merged.fence());
     }
 
     private void startGet(KeyPage.ListedKey listed, Reservation memory, GetRequest.Requester then, EventContext event) {

@@ -26,6 +26,7 @@ final class PageHedge {
     PageHedge(RequestKind kind, CoordinatorContext context) {
         this.kind = kind;
         this.context = context;
+        // Each request adds a fraction of a hedge to the budget.
         context.hedging().earn();
     }
 
@@ -41,13 +42,17 @@ final class PageHedge {
         if (!owner.equals(context.self())) {
             context.hedging().answered(kind, owner, askedNanos.getOrDefault(owner, event.nanos()), event);
         }
-        // All but the overdue owner have answered. So it is slower than the others, and not just as loaded.
+        // All but the overdue owner have answered. So it is slow by itself, and not in a general overload.
+        // If that happens again soon, requests ask it last.
         if (overdue != null && silent.size() == 1 && silent.contains(overdue)) {
             context.hedging().overtaken(overdue, event.nanos());
         }
     }
 
-    /** Whether to ask one more owner now. */
+    /**
+     * Whether to ask one more owner now. If so, this spends a hedge from the budget, and notes one of the silent owners
+     * as overdue. Which one matters little, since it is blamed only if all others answer.
+     */
     boolean take(SortedSet<NodeId> silent, EventContext event) {
         if (silent.isEmpty()) {
             return false;

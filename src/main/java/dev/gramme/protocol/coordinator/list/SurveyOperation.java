@@ -99,6 +99,8 @@ public final class SurveyOperation extends Operation {
             List<NodeId> owners = view.ring().owners(each);
             List<NodeId> candidates = new ArrayList<>(owners.size());
             for (NodeId owner : owners) {
+                // A node answers a survey only for the partitions that it owns in both rings, so asking any other would
+                // waste a round trip. If too few owners stay, the partition is left to a ListOperation.
                 if (ranks.containsKey(owner) && view.topology().keeps(owner, each)) {
                     candidates.add(owner);
                 }
@@ -254,7 +256,7 @@ public final class SurveyOperation extends Operation {
 
     private void answer(EventContext event) {
         isAnswered = true;
-        // The survey has done without one overdue node. So that is slower than the others, and not just as loaded.
+        // The survey has done without one overdue node. So that is slow by itself, and not in a general overload.
         if (event.nanos() < deadlineNanos && inFlight.size() == 1 && overdue.contains(inFlight.getFirst().node)) {
             context.hedging().overtaken(inFlight.getFirst().node, event.nanos());
         }

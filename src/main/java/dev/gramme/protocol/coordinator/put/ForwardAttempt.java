@@ -56,7 +56,11 @@ final class ForwardAttempt {
         return offerMillis != 0;
     }
 
-    /** Returns until when the candidate may take this attempt for a current one. */
+    /**
+     * Returns when the offer ends, or the replica timeout if the attempt is no offer. The put is not hedged before
+     * then. After a hedge, the client's answer waits until then for a silent candidate, which could otherwise still
+     * take the put and undo the client's next write.
+     */
     long openUntilNanos() {
         long millis = isOffer() ? offerMillis : context.limits().replicaTimeoutMillis();
         return sentNanos + millis * EventContext.NANOS_PER_MILLI;
@@ -79,7 +83,10 @@ final class ForwardAttempt {
         return Math.max(millis, rules.leastMillis(crossSiteMillis));
     }
 
-    /** Notes a report of progress, and returns the new end of the timeout. */
+    /**
+     * Notes a report of progress, and returns the new end of the timeout. That is at least the replica timeout, by
+     * which candidates space their reports. A read's own timeout could end between two of them.
+     */
     long progressed(EventContext event) {
         hasProgressed = true;
         return event.nanosIn(

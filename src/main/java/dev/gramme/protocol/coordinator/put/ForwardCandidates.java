@@ -205,7 +205,8 @@ final class ForwardCandidates {
     /**
      * Leaves the large document that a change has read out of the command, if the first candidate is an owner, which
      * normally has it. An owner that is behind refuses, and the next candidate gets the whole document. The records of
-     * a batch are always sent whole, because the owner might refuse only some of them.
+     * a batch are always sent whole, because the owner might refuse only some of them. Neither test for the first
+     * candidate suffices alone: one that declines is removed from {@link #tried}, and a try at this node sends nothing.
      */
     private KeyCommand outlinedFor(NodeId candidate, KeyCommand command, ClusterView view) {
         return command instanceof PutCommand change

@@ -17,7 +17,8 @@ import dev.gramme.protocol.core.hedge.RetryTimeout;
  * @param idleTimeoutMillis the wait for a candidate in the same site, without load
  * @param proposedBytes the size of a strong write, else 0. While many such bytes are in flight to one proposer, its
  *     writes are not hedged
- * @param mustBeFresh whether a late duplicate could be applied twice, so that {@link OlderProposers} must not get one
+ * @param mustBeFresh whether the command must not reach {@link OlderProposers} late. They can't tell a write's age, and
+ *     would apply it twice if the key has forgotten its first attempt. Reads, locks and the like are harmless to repeat
  */
 record ForwardRules(RequestKind kind, int roundTrips, long idleTimeoutMillis, int proposedBytes, boolean mustBeFresh) {
     /** One to end the round in progress, and two for the next. */

@@ -44,7 +44,9 @@ final class NonOwner {
         if (target == null || !target.members().containsKey(node)) {
             return State.REFUSED;
         }
-        // Such a node has not heard of the change yet, and will take the version in a moment.
+        // The node gains this partition, or is joining the cluster and was asked as a fallback. Either way it has not
+        // heard of the change yet, and will take the version in a moment. Giving up on it could leave the put short of
+        // W.
         boolean isJoining = !topology.settled().members().containsKey(node);
         return topology.gains(node, partition) || isJoining ? State.NOT_YET : State.REFUSED;
     }

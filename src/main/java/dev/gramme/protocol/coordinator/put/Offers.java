@@ -74,7 +74,8 @@ public final class Offers {
 
     /**
      * Returns the time by which to judge an offer. This node's clock may be behind, and would then accept an offer
-     * after the client has written something newer. So the time of the key's latest version counts too.
+     * after the client has written something newer. So the time of the key's latest version counts too. A strong key
+     * needs no such help, because it remembers its recent requests and so recognises the duplicate.
      */
     private static long latestMillis(CommandRequest request, EventContext event, CoordinatorContext context) {
         ReadResult held =

@@ -62,7 +62,8 @@ final class PutDecision {
         int hints = 0;
         int formerOwners = 0;
         for (WriteAttempt attempt : plan.attempts()) {
-            // A hint at this node is reported even while it is still on its way to the disk.
+            // The put does not wait for a hint that W does not need, so one at this node may still be on its way to the
+            // disk. It is counted all the same: this number is only reported, and decides nothing.
             boolean isKept = attempt.node.equals(self) ? attempt.isReliedOn() : attempt.hasSucceeded();
             hints += attempt.isHint && isKept ? 1 : 0;
             // An old owner that has completed the ring change fills its place without storing a replica.

@@ -18,7 +18,8 @@ final class ReturnedDocument {
 
     /**
      * Returns the outcome with the document and the context of a read of it. It stays unchanged if the write's version
-     * has siblings, or if this is a retry whose version has been replaced.
+     * has siblings, or if this is a retry whose version has been replaced. The state then includes concurrent or later
+     * changes, and so is not the document as this change left it. The client's node falls back on a read.
      *
      * @param state the key right after the write
      */

@@ -267,7 +267,8 @@ public final class WritePlan {
 
     /**
      * Gives the node an open place, if it can take one. It prefers an owner that would not get the version otherwise,
-     * and then one that is an owner in both rings.
+     * and then one that is an owner in both rings. A hint for the first kind saves the coordinator from keeping one,
+     * and a hint for the second can fill a place in each set.
      */
     private void assignAsFallback(NodeId node, boolean acrossSites) {
         NodeId best = null;

@@ -27,7 +27,10 @@ public interface BackgroundBudget {
      */
     int sliceBytes(int mostBytes);
 
-    /** Whether there were clients at the last {@link #isOpen}. Only they limit the size of slices. */
+    /**
+     * Whether there were clients at the last {@link #isOpen}. Only they limit the size of slices. Hinted handoff and
+     * the work on files then also rest between their slices. On an idle node that would only make them take longer.
+     */
     default boolean yieldsToClients() {
         return sliceBytes(Integer.MAX_VALUE) < Integer.MAX_VALUE;
     }

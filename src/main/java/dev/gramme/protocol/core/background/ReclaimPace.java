@@ -63,7 +63,8 @@ public final class ReclaimPace {
 
     /**
      * Whether the pass no longer yields to clients, because it has taken half of the interval, or the last one more
-     * than all of it. A pass that has reclaimed nothing is only searching, which is never urgent.
+     * than all of it. Yielding any longer would let due keys pile up from pass to pass. A pass that has reclaimed
+     * nothing is only searching, which is never urgent.
      */
     public boolean isHurried(long nowNanos) {
         return hasProgress

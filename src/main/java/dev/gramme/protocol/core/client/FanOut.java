@@ -9,7 +9,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * Runs many asynchronous requests in their order, with a bound on the bytes in flight. Transactions and change streams
- * use it when they read or write many keys. A request must not end before the call that begins it has returned.
+ * use it when they read or write many keys. A request must not end before the call that begins it has returned, or
+ * the final callback could run twice.
  */
 public final class FanOut {
     /** A larger request runs alone. */

@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 /**
  * Lets a node's own work, such as transactions and change streams, read and write keys as a client of this node would.
  * The runtime and the simulator implement it. It calls back once for each request, with the outcome and the current
- * time. Callbacks run one at a time, and never before the method has returned. When the node stops, requests fail.
+ * time. Callbacks run one at a time, and never before the method has returned, so a caller is not re-entered while it
+ * still counts the requests that it begins. When the node stops, requests fail.
  */
 public interface LocalClient {
     void get(GetCommand command, BiConsumer<GetOutcome, Now> then);

@@ -1,6 +1,10 @@
 package dev.gramme.protocol.core.hedge;
 
-/** Requests to other nodes that take about equally long in a healthy cluster. */
+/**
+ * Requests to other nodes that take about equally long in a healthy cluster. Each kind has its own {@link
+ * UsualLatency}, from which its hedge delay follows. With a shared one, slow kinds would be hedged all the time, and
+ * fast ones too late.
+ */
 public enum RequestKind {
     /** A replica reads one key. */
     READ,

@@ -12,7 +12,8 @@ public final class UsualLatency {
 
     /**
      * A sample is weighted by the time since the last, so that the mean covers about this time at any rate of requests,
-     * within the two limits below.
+     * within the two limits below. The lower one lets a burst of samples move the mean, and the upper one keeps a
+     * single sample from deciding it.
      */
     private static final double WINDOW_NANOS = 500e6;
 

@@ -190,7 +190,12 @@ public final class UnsentChanges {
         return changes.size() > 0 && changes.size() + current.content().value().size() >= MAX_BYTES;
     }
 
-    /** @throws RefusedChangeException if a message could not hold this value together with the unsent changes */
+    /**
+     * Refuses a large value while the history runs. After its end, the limit holds only until the last changes are
+     * trimmed, since those still travel with the value.
+     *
+     * @throws RefusedChangeException if a message could not hold this value together with the unsent changes
+     */
     public void checkSize(Content content) {
         if ((hasEnded ? changes.size() > 0 : stream != 0) && content.value().size() > MAX_BYTES) {
             throw new RefusedChangeException("a value of a bucket with a history has at most 4 MiB");

@@ -15,7 +15,8 @@ import dev.gramme.protocol.codec.StateCodec;
  * @param id names this change and no other. The id of the new version would not, because a write that only extends the
  *     expiry keeps it
  * @param wallMillis when the write was applied, by the clock of the node that applied it
- * @param isExpiry whether the store has deleted the value because it had expired
+ * @param isExpiry whether the store has deleted the value because it had expired. Readers of the stream are told, so
+ *     that they can tell this from a client's delete
  * @param before a tombstone if the key had no value
  * @param after a tombstone if the value was deleted
  */
@@ -60,6 +61,7 @@ public record ValueChange(Dot id, long wallMillis, boolean isExpiry, Version bef
         return new ValueChange(id, wallMillis, isExpiry, before, next);
     }
 
+    /** Estimates the size of both versions, by which a publisher's read is limited to the memory that it has. */
     public int sizeBytes() {
         return StateCodec.sizeHint(before.content()) + StateCodec.sizeHint(after.content());
     }

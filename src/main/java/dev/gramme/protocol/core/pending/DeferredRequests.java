@@ -23,7 +23,10 @@ public final class DeferredRequests<R extends Message.PartitionRequest> {
 
     /** @param sinceNanos when the request came */
     public record Deferred<R>(NodeId from, R request, long sinceNanos) {
-        /** Whether the sender has given up, if it has sent the request with this timeout. */
+        /**
+         * Whether the sender has given up, if it has sent the request with this timeout. Reading for it would then
+         * spend the budget on a reply that nobody takes.
+         */
         public boolean isAbandoned(long timeoutMillis, EventContext event) {
             long millis = timeoutMillis + event.cluster().sites().extraMillis(from);
             return event.nanos() - sinceNanos >= millis * EventContext.NANOS_PER_MILLI;
@@ -76,7 +79,10 @@ public final class DeferredRequests<R extends Message.PartitionRequest> {
         return null;
     }
 
-    /** Removes the requests that have waited for {@code ageNanos} or longer. */
+    /**
+     * Removes the requests that have waited for {@code ageNanos} or longer. The caller tells their senders to ask
+     * later, before those time out and take this node for silent.
+     */
     public List<Deferred<R>> removeOlderThan(long ageNanos, long nowNanos) {
         if (held.isEmpty()) {
             return List.of();

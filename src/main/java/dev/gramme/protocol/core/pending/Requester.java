@@ -17,17 +17,25 @@ public interface Requester {
     void replied(Message.KeyReply reply, EventContext event);
 
     /**
-     * Called when the request has timed out or could not be sent. Must not write to the disk: timeouts are handled
-     * first in each tick of the timer, and the tasks that follow rely on that tick having written nothing yet.
+     * Called when the request has timed out or could not be sent. Must not write a key's state. Timeouts are handled
+     * early in a tick, before the tasks that empty the outbox, and those could drop an entry that such a write has just
+     * renewed.
      */
     void failed(long id, NoReply why, EventContext event);
 
-    /** Whether the reply comes in parts. The requester then cancels the request when it has all of them. */
+    /**
+     * Whether the reply comes in parts, as from several data loops of the other node. Otherwise the first part would
+     * end the request, and the rest be ignored. The requester must cancel the request when it has all of them.
+     */
     default boolean expectsSeveralReplies() {
         return false;
     }
 
-    /** Whether a reply is still of use after the timeout. The requester must then cancel the request eventually. */
+    /**
+     * Whether a reply is still of use after the timeout. The requester must then cancel the request eventually. Hinted
+     * handoff says so: a late acknowledgement still lets it drop the hint, which a slow owner would otherwise be sent
+     * again and again.
+     */
     default boolean acceptsLateReply() {
         return false;
     }

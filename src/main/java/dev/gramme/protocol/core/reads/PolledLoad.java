@@ -33,6 +33,10 @@ public final class PolledLoad {
         return hasEnded;
     }
 
+    /**
+     * Whether the load is still in flight. The task checks this first, so that it does not ask its budget and choose
+     * its keys again in each tick, only to find that it can't go on.
+     */
     public boolean isWaiting() {
         return isBegun && !hasEnded;
     }

@@ -48,15 +48,15 @@ public interface IncompletePartitions {
      * that ring names the other owners.
      *
      * @param epoch of the first topology by which a partition can be rebuilt: {@link #markComplete} does nothing for an
-     *     earlier one
+     *     earlier one, which may name other owners than those that have the data
      * @throws RuntimeException as {@link #markIncomplete}
      */
     void markAllIncomplete(long epoch);
 
     /**
-     * Whether this directory has ever held data when {@link #markAllIncomplete} was called, as after the node had
-     * founded a ring of its own or been removed. It may have accepted writes alone until then, in any partition.
-     * So the node hands such a partition to its owners before it drops it.
+     * Whether {@link #markAllIncomplete} was ever called while this directory held data, as after the node had founded
+     * a ring of its own or been removed. It may have accepted writes alone until then, in any partition, and hold their
+     * only copy. So the node hands a partition to its owners before it drops it.
      */
     default boolean hasRejoined() {
         return false;

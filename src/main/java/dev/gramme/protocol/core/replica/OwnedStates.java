@@ -63,12 +63,12 @@ public interface OwnedStates {
             if (!state.isEmpty()) {
                 bytes += StateCodec.sizeHint(state);
                 if (bytes > maxBytes && !entries.isEmpty()) {
-                    return new Page(entries, false);
+                    return new Page(entries, /* complete= */ false);
                 }
                 entries.add(new Message.KeyState(key, StateDigest.of(state), state));
             }
         }
-        return new Page(entries, true);
+        return new Page(entries, /* complete= */ true);
     }
 
     /**

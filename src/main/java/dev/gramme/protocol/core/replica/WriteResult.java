@@ -23,8 +23,10 @@ public sealed interface WriteResult {
      * @param dot the unique id of the version
      * @param time its timestamp, by the hybrid logical clock
      * @param context what the client has seen now, for its next write
-     * @param siblings how many values a reader would see now, with the new version if it is a tombstone
-     * @param expiresMillis wall-clock time at which the version expires; 0 for never, or if no node knows it any more
+     * @param siblings how many values a reader would see now, plus one for a delete. So more than 1 always means that a
+     *     concurrent value has survived this write, which the client is told
+     * @param expiresMillis wall-clock time at which the version expires; 0 for never. Also 0 for a retry whose version
+     *     has been replaced, since the key remembers only its dot and time
      * @param fence how recent {@code state} is, by a number that grows with each purge of tombstones
      */
     record Written(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
  * The result of an exchange: one anti-entropy session, in which two owners compare their Merkle trees of a partition
  * and repair the keys that differ.
  *
- * @param bucket the only bucket whose keys were repaired; null for all
+ * @param bucket the only bucket whose keys were repaired, because an operator asked for just that one; null for all
  * @param endedMillis wall-clock time
  * @param compared how many keys had their digests compared
  * @param repairedHere how many keys were stale at this node

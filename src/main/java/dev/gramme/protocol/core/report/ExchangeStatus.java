@@ -19,6 +19,11 @@ public enum ExchangeStatus {
     /** One of the two has a full disk. */
     FULL;
 
+    /**
+     * Returns how an exchange ends when the peer has answered one of its requests with this failure. Callers handle
+     * {@code OK} themselves, and go on; it is listed only to make the switch complete. A peer whose Merkle tree is not
+     * built yet answers {@code OVERLOADED}.
+     */
     public static ExchangeStatus of(ReplicaStatus status) {
         return switch (status) {
             case OK -> REPAIRED;
