@@ -234,7 +234,7 @@ public final class ChangeStreams {
             if (isCaughtUp && publisher(shard) instanceof Publisher publisher) {
                 publisher.close(isClosed -> closeEnded(shard, isClosed));
             } else {
-                closeEnded(shard, false);
+                closeEnded(shard, /* isClosed= */ false);
             }
         });
     }
@@ -321,9 +321,17 @@ public final class ChangeStreams {
         int millis =
                 CATCH_UP_MILLIS + CATCH_UP_ROUND_TRIPS * node.view().sites().roundTripMillis();
         if (hasEnded(shard)) {
-            awaitLastPage(shard, null, requests.nowNanos() + millis * EventContext.NANOS_PER_MILLI, then);
+            awaitLastPage(shard, /* from= */ null, requests.nowNanos() + millis * EventContext.NANOS_PER_MILLI, then);
         } else {
-            catchUp(shard, millis, any -> awaitPage(shard, null, 0, then, head -> then.accept(behind(shard, head))));
+            catchUp(
+                    shard,
+                    millis,
+                    any -> awaitPage(
+                            shard,
+                            /* from= */ null,
+                            /* waitMillis= */ 0,
+                            then,
+                            head -> then.accept(behind(shard, head))));
         }
     }
 
@@ -348,8 +356,8 @@ public final class ChangeStreams {
     public void start(Shard shard, Reservation memory, Consumer<ChangesOutcome> then) {
         awaitPage(
                 shard,
-                null,
-                0,
+                /* from= */ null,
+                /* waitMillis= */ 0,
                 then,
                 head -> search(head, head.last().link().first(), head.last().behind(shard), memory, then));
     }
@@ -371,7 +379,11 @@ public final class ChangeStreams {
                 search(
                         head,
                         low,
-                        new Position(high.shard(), middle, 0, page.link().previous()),
+                        new Position(
+                                high.shard(),
+                                middle,
+                                /* index= */ 0,
+                                page.link().previous()),
                         memory,
                         then);
             } else {

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The answer to a client that reads one shard of a change stream, from a {@link Position} on. */
 public sealed interface ChangesOutcome {
-    /** Whether the stream was turned off, and the reader has got the shard's last event. */
+    /**
+     * Whether the stream was turned off, and the reader has got the shard's last event. The APIs then tell the client
+     * to stop, which would otherwise poll a closed shard forever.
+     */
     default boolean isEnd() {
         return false;
     }

@@ -75,7 +75,7 @@ public final class Notices implements OutboxConsumer {
 
         @Override
         public void failed(long id, NoReply why, EventContext event) {
-            end(this, false, event);
+            end(this, /* isPublished= */ false, event);
         }
     }
 
@@ -287,7 +287,7 @@ public final class Notices implements OutboxConsumer {
     private void send(Shard shard, Batch batch, EventContext event) {
         NodeId publisher = shard.publisher(event.cluster().view());
         if (publisher == null) {
-            end(batch, false, event);
+            end(batch, /* isPublished= */ false, event);
             return;
         }
         long id = event.out().nextId(RequestOrigin.BACKGROUND);

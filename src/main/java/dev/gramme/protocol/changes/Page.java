@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Page(long number, long wallMillis, List<Entry> entries, Link link) {
     /** Stands for a page that does not exist, and for the head of a shard without pages. */
-    static final Page NONE = new Page(0, 0, List.of(), Link.NONE);
+    static final Page NONE = new Page(/* number= */ 0, /* wallMillis= */ 0, List.of(), Link.NONE);
 
     static final int MAX_ENTRIES = 1_000;
 
@@ -57,7 +57,7 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
      * @param isLast whether the shard ends with this page, which has no entries then
      */
     record Link(long stamp, long previous, long first, boolean isLast) {
-        static final Link NONE = new Link(0, 0, 1, false);
+        static final Link NONE = new Link(/* stamp= */ 0, /* previous= */ 0, /* first= */ 1, /* isLast= */ false);
 
         private static final int STAMPS_PER_MILLI = 10_000;
         private static final String TYPE = "application/octet-stream";

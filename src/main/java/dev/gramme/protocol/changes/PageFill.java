@@ -98,7 +98,7 @@ final class PageFill {
         int limit = limitFor(key);
         reservedBytes += limit;
         // A trim removes a key's changes up to a given one. With null it removes nothing, and returns the oldest ones.
-        requests.trim(key.key, new Action.Trim(null, areReadsLimited ? limit : 0), outcome -> {
+        requests.trim(key.key, new Action.Trim(/* last= */ null, areReadsLimited ? limit : 0), outcome -> {
             reservedBytes -= limit;
             if (outcome instanceof PutOutcome.Written written
                     && written.returnedValue() instanceof Content returnedValue) {
@@ -106,7 +106,7 @@ final class PageFill {
             } else {
                 // The key can't be read now. Fail its notices, so that its owners send them again, and fill the page
                 // with the other keys.
-                key.end(false);
+                key.end(/* isPublished= */ false);
             }
             advance();
         });

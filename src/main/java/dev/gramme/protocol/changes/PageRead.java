@@ -59,6 +59,8 @@ final class PageRead {
     void advance() {
         Page last = head.last();
         boolean isAtEnd = position.equals(last.behind(position.shard()));
+        // A reader directly behind the head waits for a page that does not exist yet. Any other position beyond the
+        // head lies in pages that were lost, whose numbers will be used again for other events.
         if (position.page() < last.link().first() || (position.page() > last.number() && !isAtEnd)) {
             stop(lost());
         } else if (isAtEnd
@@ -102,8 +104,9 @@ final class PageRead {
             Page.Entry entry = page.entries().get(at.index());
             position = page.at(at.shard(), at.index() + 1);
             ValueChange change = entry.change();
-            GetOutcome.Read value =
-                    change == null || !query.wantsValues() ? null : GetOutcome.Read.ofStrongKey(change.after(), 0);
+            GetOutcome.Read value = change == null || !query.wantsValues()
+                    ? null
+                    : GetOutcome.Read.ofStrongKey(change.after(), /* replies= */ 0);
             long millis = change == null ? page.wallMillis() : change.wallMillis();
             events.add(new Event(entry.key(), at, position, millis, value, change));
             bytes += entry.sizeBytes();
@@ -156,7 +159,9 @@ final class PageRead {
             ended.accept(Page.MAX_BYTES);
         };
         requests.getValue(event.key(), index == 0 ? query.memory() : ahead, otherwise, read -> {
-            events.set(index, new Event(event.key(), event.at(), event.next(), event.wallMillis(), read, null));
+            events.set(
+                    index,
+                    new Event(event.key(), event.at(), event.next(), event.wallMillis(), read, /* change= */ null));
             int size = StateCodec.sizeHint(read.replicaState());
             // This estimate of a value's size falls slowly, or one small value would let the next read ask for many
             // large ones at once.

@@ -21,7 +21,7 @@ public record Position(Shard shard, long page, int index, long stamp) {
 
     /** Returns the position before the shard's first page. */
     public static Position first(Shard shard) {
-        return new Position(shard, 1, 0, 0);
+        return new Position(shard, /* page= */ 1, /* index= */ 0, /* stamp= */ 0);
     }
 
     /** Returns null if the text is no position. */

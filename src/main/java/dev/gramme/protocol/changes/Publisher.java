@@ -203,6 +203,8 @@ final class Publisher {
         } else if (waiting.size() > 0) {
             requests.after(RECHECK_MILLIS, this::next);
         } else if (isRunning) {
+            // No key waits, so only a caller of close() is left. Any node may close the shard, so the head is read
+            // afresh, which shows whether another one has.
             isClosing = true;
             head = null;
             beginWithMemory();
@@ -230,7 +232,7 @@ final class Publisher {
             if (read.visible().latestValue() instanceof Version found) {
                 settle(page, () -> lookForLostPages(found.dot(), page));
             } else {
-                lookForLostPages(null, page);
+                lookForLostPages(/* dot= */ null, page);
             }
         });
     }
@@ -279,7 +281,7 @@ final class Publisher {
         List<Key> keys = List.copyOf(untrimmed.keySet());
         StreamClient.forEach(
                 keys.size(),
-                0,
+                /* likelyBytes= */ 0,
                 (i, ended) -> requests.trim(keys.get(i), new Action.Trim(untrimmed.get(keys.get(i))), outcome -> {
                     if (outcome instanceof PutOutcome.Written) {
                         untrimmed.remove(keys.get(i));
@@ -298,7 +300,7 @@ final class Publisher {
     private void fill(Settled before) {
         if (isClosing) {
             if (before.link.isLast()) {
-                end(true);
+                end(/* isPublished= */ true);
             } else {
                 append(before, List.of());
             }
@@ -309,7 +311,9 @@ final class Publisher {
         } else {
             publish(
                     before,
-                    taken.stream().map(each -> new Page.Entry(each.key, null)).toList());
+                    taken.stream()
+                            .map(each -> new Page.Entry(each.key, /* change= */ null))
+                            .toList());
         }
     }
 
@@ -330,14 +334,14 @@ final class Publisher {
 
     private void publish(Settled before, List<Page.Entry> entries) {
         if (entries.isEmpty()) {
-            end(true);
+            end(/* isPublished= */ true);
         } else if (isSuperseded()) {
             // This stream is no longer the bucket's latest, so the changes that were read may belong to the next one.
             // Publishing and trimming them here would take them from that stream, so leave them alone.
             fail();
         } else if (before.link.isLast()) {
             // The shard is closed. These writes were not acknowledged before its end, so they are dropped unpublished.
-            trim(entries, () -> end(true));
+            trim(entries, () -> end(/* isPublished= */ true));
         } else {
             append(before, entries);
         }
@@ -368,6 +372,8 @@ final class Publisher {
         long wallMillis = requests.node.now().wallMillis();
         Page page = new Page(before.number + 1, wallMillis, entries, linkTo(before, wallMillis));
         head = null;
+        // The head of an open shard must outlast any quiet time, or the next page would be number 1 again. That of a
+        // closed one gets no successor, and expires with the other pages.
         int seconds = isClosing ? PAGE_SECONDS : TimeToLive.UNLIMITED;
         requests.put(shard.head(), page.encode(), seconds, Preconditions.replacing(before.dot), outcome -> {
             if (outcome instanceof PutOutcome.Written written) {
@@ -391,18 +397,18 @@ final class Publisher {
         // In a history, the page's changes must still be trimmed from their keys. The owners get their answer only
         // after that: if this node crashes first, their notices make the next publisher finish the trim.
         if (!isHistory) {
-            answer(true);
+            answer(/* isPublished= */ true);
         }
         settle(page, () -> {
-            head = new Settled(headVersion, page.number(), page.link(), false);
-            end(true);
+            head = new Settled(headVersion, page.number(), page.link(), /* hasLostPages= */ false);
+            end(/* isPublished= */ true);
         });
     }
 
     /** Fails the page and all waiting keys. Their owners send the notices again, maybe to another publisher. */
     private void fail() {
         waiting.failAll();
-        end(false);
+        end(/* isPublished= */ false);
     }
 
     private void answer(boolean isPublished) {

@@ -38,7 +38,7 @@ public final class SequenceNumbers {
      * reports it as the end of the shard's range.
      */
     public static String ofLastPage(Position end) {
-        return of(new Position(end.shard(), end.page() - 1, 0, end.stamp()));
+        return of(new Position(end.shard(), end.page() - 1, /* index= */ 0, end.stamp()));
     }
 
     /** @throws Refusal unless this is a number of the shard */

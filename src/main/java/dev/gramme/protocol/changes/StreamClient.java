@@ -34,13 +34,14 @@ final class StreamClient {
      * Publishing a page takes a {@link #trim} of each of its keys. A busy node would refuse at least one of so many
      * requests, and so fail every page, unless they are retried.
      */
-    private static final RetryPolicy RETRIES = new RetryPolicy(8, 25, 100, RetryPolicy::isOverload);
+    private static final RetryPolicy RETRIES = new RetryPolicy(
+            /* maxRetries= */ 8, /* firstPauseMillis= */ 25, /* maxPauseMillis= */ 100, RetryPolicy::isOverload);
 
     /** Only a full queue is worth waiting for. A reader that is short of memory gets a shorter answer at once. */
     private static final RetryPolicy VALUE_RETRIES = new RetryPolicy(
-            8,
-            25,
-            100,
+            /* maxRetries= */ 8,
+            /* firstPauseMillis= */ 25,
+            /* maxPauseMillis= */ 100,
             outcome -> outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.OVERLOADED);
 
     final ChangeStreams.Node node;
@@ -100,7 +101,7 @@ final class StreamClient {
     void put(Key key, Content content, int ttlSeconds, Preconditions preconditions, Consumer<PutOutcome> then) {
         Content named = content.withIdempotencyKey(Bytes.utf8(bootId + '/' + ++writes));
         RequestOptions options = RequestOptions.DEFAULT.withTtlSeconds(ttlSeconds);
-        send(new PutCommand(key, CausalContext.EMPTY, 0, named, options).withMode(preconditions), then);
+        send(new PutCommand(key, CausalContext.EMPTY, /* seenTime= */ 0, named, options).withMode(preconditions), then);
     }
 
     /**
@@ -109,7 +110,8 @@ final class StreamClient {
      */
     void trim(Key key, Action.Trim trim, Consumer<PutOutcome> then) {
         send(
-                new PutCommand(key, CausalContext.EMPTY, 0, trim, RequestOptions.DEFAULT).withMode(Preconditions.NONE),
+                new PutCommand(key, CausalContext.EMPTY, /* seenTime= */ 0, trim, RequestOptions.DEFAULT)
+                        .withMode(Preconditions.NONE),
                 then);
     }
 

@@ -160,7 +160,7 @@ final class WaitingKeys {
     }
 
     void failAll() {
-        all.values().forEach(waiting -> waiting.end(false));
+        all.values().forEach(waiting -> waiting.end(/* isPublished= */ false));
         all.clear();
     }
 }

@@ -34,8 +34,9 @@ public sealed interface DataEffect extends Effect {
     record Read(DiskRead read) implements DataEffect {}
 
     /**
-     * An event that was set aside until its keys were read from the disk can be handled now: add an
-     * {@link DataEvent.Resumed} to the end of this loop's queue.
+     * An event that was set aside until its keys were read from the disk can be handled now: add an {@link
+     * DataEvent.Resumed} to the end of this loop's queue. The plane handles one event at a time, and one read may end
+     * the waits of many, so each comes back through the queue.
      */
     record Resume(long id) implements DataEffect {}
 

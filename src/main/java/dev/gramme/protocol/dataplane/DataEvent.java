@@ -41,7 +41,7 @@ public sealed interface DataEvent extends Event {
 
     /**
      * A client writes several records (items with a sort key) of one key, which each owner stores together. Each has
-     * its own answer.
+     * its own answer. So this is no {@link ClientRequest}: the plane admits or refuses each put by itself.
      */
     record PutTogether(List<Put> puts) implements DataEvent {}
 
@@ -118,8 +118,9 @@ public sealed interface DataEvent extends Event {
     /**
      * The keys that a component has asked for are in memory now. Only the plane itself creates this event.
      *
-     * @param get null unless the key is loaded for a get, which may do without it
-     * @param work null unless the keys are loaded for background work
+     * @param get null unless the key is loaded for a get. If the disk stalls, a get that the other owners can serve
+     *     goes on without the key, and does not time out
+     * @param work the background work whose budget pays for the reads; null if they are for a request
      */
     record Loaded(
             Consumer<EventContext> then,
@@ -146,7 +147,8 @@ public sealed interface DataEvent extends Event {
 
     /**
      * Returns how long a client waits for the answer, after which a parked request must not begin; the longest timeout
-     * if the event names none.
+     * if the event names none. A request is parked while its key is read from the disk. A client that has given up may
+     * have written something newer since, which a late write could undo.
      */
     static int timeoutMillis(DataEvent event) {
         return switch (event) {

@@ -23,6 +23,8 @@ import dev.gramme.protocol.tombstone.PurgeLimits;
  * @param hints limits of the hints for owners that are down
  * @param purges limits of the tombstone purge
  * @param heapBytes the largest possible heap, from which memory budgets are derived
+ * @param retryWindow how long keys remember their writes, so that a retry has no second effect. Only the simulator
+ *     shrinks it, so that keys forget within a run
  */
 public record DataPlaneSettings(
         NodeId self,

@@ -99,6 +99,8 @@ final class DiskWaits {
         }
         int partition = clusterState.partitionOf(key);
         boolean isOwner = clusterState.owns(self, partition);
+        // A read merges the key's hints, and a write may extend them. They have a file of their own, and the prediction
+        // does not look into it, so any hint in the partition counts.
         return hints.hasAny(partition)
                 || mayReadOutbox(key, partition, clusterState)
                 || (isOwner && !store.isInMemory(partition, key));

@@ -66,6 +66,8 @@ final class Exchanges {
                 fileTransfers,
                 requests,
                 budget);
+        // A second budget of the same kind. The throttle gives slices to budgets in turn, so neither side can use up
+        // the other's, as the one that is ticked first could with a shared budget.
         BackgroundBudget ofAnswers = budgets.of(BackgroundWork.EXCHANGES);
         return new Exchanges(
                 initiator, new ExchangeResponder(self, trees, stores, initiator, builds, ofAnswers), builds);

@@ -71,6 +71,8 @@ public final class ExplainOperation {
         for (NodeId node : walk.subList(0, Math.min(walk.size(), MAX_ASKED))) {
             if (node.equals(self)) {
                 ReadResult own = local.read(partition, key, context.cluster());
+                // This node's store can't be read, or may have lost data. As for another node that answers so, only the
+                // status is shown: its state may be only a part of what it has acknowledged.
                 if (own == null || own.incomplete()) {
                     pending.set(
                             node,

@@ -66,6 +66,11 @@ final class LocalIndexStore implements IndexStore {
         return incomplete.isIncomplete(partition);
     }
 
+    /**
+     * Whether anti-entropy has brought this node all that {@code owner} held at that time; if not, requests an
+     * exchange. A check of an index sees only this node's entries, and would otherwise miss a wrong one that only the
+     * other owner has.
+     */
     @Override
     public boolean catchUpWith(NodeId owner, int partition, long sinceNanos) {
         return exchanges.catchUpWith(owner, partition, sinceNanos);

@@ -204,6 +204,7 @@ final class LocalPurgeStore implements PurgeStore {
         for (ReplicaStore.Entry entry : entries) {
             if (!isKept.test(entry.key(), entry.state()) && isPurgeable(entry.state(), wallMillis - ageMillis)) {
                 keys.add(new KeyDigest(entry.key(), StateDigest.of(entry.state())));
+                // The round chooses a fence that is later than this time.
                 latestMillis = Math.max(latestMillis, Math.min(wallMillis, latestMillis(entry.state())));
                 isInternal &= isInternal(entry);
             }
@@ -226,6 +227,8 @@ final class LocalPurgeStore implements PurgeStore {
     public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
         try {
             VersionSet state = store.read(partition, key.key());
+            // The leader of a purge asks whether this owner has the same tombstone. One that is only in memory does not
+            // count: a crash would bring back the deleted value, after the other owners have purged the key.
             return isPurgeable(state, wallMillis - ageMillis)
                     && !isKept.test(key.key(), state)
                     && StateDigest.of(state) == key.digest()
@@ -248,7 +251,8 @@ final class LocalPurgeStore implements PurgeStore {
             }
         }
         // If a strong key has accepted one ballot and promised a higher one, its tombstone may never have been decided,
-        // and the proposal in progress may still replace it. So the key stays.
+        // and the proposal in progress may still replace it. So the key stays. A key that has accepted no ballot has
+        // nothing to decide. It has a plain tombstone, or only a promise, which would otherwise stay forever.
         Register register = Register.of(state);
         boolean isDecided = register.isAtRest() || register.accepted().equals(Ballot.NONE);
         return !state.siblings().isEmpty() && isDecided && register.lock() == null && promisedMillis(state) <= millis;
@@ -321,8 +325,9 @@ final class LocalPurgeStore implements PurgeStore {
 
     @Override
     public void quarantineFailed(int partition) {
-        // Marking an incomplete partition again writes nothing to the disk, but counts as another loss. So a rebuild
-        // that began before now can't make it complete.
+        // The log has refused the quarantine, so the outdated data is visible again. A rebuild that ran meanwhile did
+        // not see that data, and must not make the partition complete. Marking it again counts as another loss, which
+        // prevents that, and writes nothing to the disk.
         if (incompletePartitions.isIncomplete(partition)) {
             incompletePartitions.markIncomplete(partition);
         }

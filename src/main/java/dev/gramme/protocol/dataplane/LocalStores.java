@@ -162,6 +162,8 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, FileTrans
 
     @Override
     public boolean drop(Hints.Hint hint, EventContext event) {
+        // The caller has judged the hint by the store, which does not show this event's write of the key yet. The owner
+        // may lack that write, and would not get it as a hint if this one were dropped.
         if (replica.stateView().hasJustWritten(hint.key())) {
             return false;
         }

@@ -116,7 +116,8 @@ final class MintedKeySearch {
             if (!minted.isEmpty()) {
                 found.add(entry.key());
                 foundBytes += entry.key().sizeBytes() + StateCodec.sizeHint(minted);
-                // Stop at one key more than can be kept, so that the planner notices the overflow and warns.
+                // Stop at one key more than can be kept, so that the planner notices the overflow and warns. The first
+                // key is kept however large it is, so it alone is no overflow.
                 if (found.size() > QuarantinePlanner.MAX_MUTATIONS || (found.size() > 1 && foundBytes > maxBytes)) {
                     isAtEnd = true;
                     return;

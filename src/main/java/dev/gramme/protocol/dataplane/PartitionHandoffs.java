@@ -106,7 +106,8 @@ final class PartitionHandoffs {
         transferSource.tick(context);
         fileSender.tick(context);
         incomingTransfers.tick(context);
-        // The cleanup has turned a page into hints, and waits for their delivery. So that must not stay paused.
+        // The cleanup has turned a page of a partition into hints, and waits for their delivery. The delivery pauses
+        // after it has found no hints, which would delay each page, so end that pause.
         if (partitionCleanup.tick(context)) {
             hintDelivery.hintsAdded();
         }

@@ -176,8 +176,9 @@ final class QuarantinePlanner {
         for (int limit = FIRST_HINTS; ; limit *= 2) {
             List<Hints.Hint> kept = hints.first(owner, partition, limit);
             for (Hints.Hint hint : kept.subList(seen, kept.size())) {
-                // A hint without a state refers to this node's own replica, so it has no fence of its own. Any other
-                // stays if it is fresh, or holds nothing but minted versions.
+                // A hint without a state points to this node's own replica, which is the outdated data, so it is always
+                // dropped. Any other could bring a deleted value back, and stays only if it is newer than the purge, or
+                // holds nothing but minted versions.
                 boolean isReference = hint.state().isEmpty();
                 boolean isFresh = !isReference && replica.isHintFenceAtLeast(hint.key(), fence);
                 VersionSet retained = keepsMinted ? replica.mintedInThisBoot(hint.state()) : VersionSet.EMPTY;

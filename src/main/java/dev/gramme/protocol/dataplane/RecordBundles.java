@@ -63,7 +63,8 @@ final class RecordBundles {
         for (DataEffect effect : effects) {
             Key record = recordOf(effect);
             if (effect instanceof DataEffect.Persist write) {
-                // Only consecutive writes beneath the same key are joined. Any other write ends the bundle.
+                // Only consecutive writes beneath the same key are joined. Any other write ends the bundle. Joining
+                // across it would change the order of the log.
                 Key before = writes.isEmpty() ? null : recordOf(writes.getFirst());
                 if (record == null || before == null || !record.isBeside(before)) {
                     join(writes, bundled);

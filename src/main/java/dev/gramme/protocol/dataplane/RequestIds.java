@@ -51,6 +51,7 @@ public final class RequestIds {
 
     /** The part of a plane that has sent the request with this id. */
     public static RequestOrigin originOf(long id) {
+        // With two origins only the lowest of these bits counts, so the flags that loopOf() clears do no harm here.
         return ORIGINS[(int) (id >>> SEQUENCE_BITS) % ORIGINS.length];
     }
 }

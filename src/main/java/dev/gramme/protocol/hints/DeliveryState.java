@@ -25,7 +25,10 @@ final class DeliveryState {
     /** Whether a hint of the current batch could not be read or delivered. */
     boolean failed;
 
-    /** Whether the last look for hints found none in this loop. The pause is then no backoff, and new hints end it. */
+    /**
+     * Whether the last look found no hints in this data loop. {@link #backoff} then pauses for lack of work, and new
+     * hints may end that pause. They must not end one after a failure, or a failing owner would get no rest.
+     */
     boolean isDrained;
 
     /** When the current batch was sent. The pause after it grows with the time that it has taken. */
@@ -43,6 +46,7 @@ final class DeliveryState {
     /** How many hints to read for a batch. The number is small while hints are large, to keep few in memory. */
     int limit;
 
+    /** When {@link HintReassignment} looks again. A look visits all partitions, so it is not repeated in every tick. */
     long nextReassignmentNanos = Long.MIN_VALUE;
 
     /** @param limit the size of a batch while hints are small */

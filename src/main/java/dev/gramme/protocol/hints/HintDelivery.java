@@ -361,7 +361,7 @@ public final class HintDelivery {
 
         @Override
         public void failed(long id, NoReply why, EventContext event) {
-            end(false, event);
+            end(/* delivered= */ false, event);
         }
 
         @Override

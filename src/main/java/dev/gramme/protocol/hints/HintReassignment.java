@@ -109,7 +109,10 @@ final class HintReassignment {
             state.reassignPartition = loopPartitions.after(p);
             List<NodeId> recipients = topology.owns(owner, p) ? null : recipients(topology, p, owner);
             // Peek at one hint, to see whether the partition has any.
-            if (recipients != null && !context.hints().next(owner, p, 1, 1).isEmpty()) {
+            if (recipients != null
+                    && !context.hints()
+                            .next(owner, p, /* limit= */ 1, /* maxBytes= */ 1)
+                            .isEmpty()) {
                 // Ask the budget only now. Otherwise each search that finds no hint would use up a turn.
                 if (!isAdmitted && !context.budget().isOpen(event.nanos())) {
                     state.reassignPartition = p;

@@ -62,7 +62,7 @@ public interface Hints extends HintedStates {
     /**
      * Whether a crash may bring back a hint of the partition that was dropped or replaced, because the disk does not
      * have that change yet or has refused it. While that is so, this node must not tell a purge of tombstones that it
-     * keeps no hint.
+     * keeps no hint. The hint could return after the purge, and bring a deleted value back.
      */
     boolean mayReappear(int partition);
 

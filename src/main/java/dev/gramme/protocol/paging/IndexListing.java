@@ -164,11 +164,11 @@ public final class IndexListing {
                             .map(outcome -> new Candidate(before, entry, key, outcome, part));
                 });
             } else if (reads.size() == 0) {
-                add(new ListOutcome.Entry(name, null));
+                add(new ListOutcome.Entry(name, /* value= */ null));
             } else {
                 // This entry needs no read, but queues behind those that do, to keep the order of the index.
                 Key key = Key.of(query.bucket(), name, partitions);
-                reads.addKnown(new Candidate(before, entry, key, null, Reservation.UNCOUNTED));
+                reads.addKnown(new Candidate(before, entry, key, /* outcome= */ null, Reservation.UNCOUNTED));
             }
         }
         return reads.results().invoke(values -> values.forEach(this::take));
@@ -182,7 +182,7 @@ public final class IndexListing {
         long bytesBefore = valueBytes;
         if (cut == null) {
             switch (candidate.outcome) {
-                case null -> add(new ListOutcome.Entry(candidate.key.fullName(), null));
+                case null -> add(new ListOutcome.Entry(candidate.key.fullName(), /* value= */ null));
                 case GetOutcome.Read read -> take(candidate, read);
                 case GetOutcome.Failed failed
                 when candidate.before != null && failed.equals(GetOutcome.NO_MEMORY) -> cut = candidate.before;

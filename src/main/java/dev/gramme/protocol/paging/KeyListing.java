@@ -108,6 +108,8 @@ public final class KeyListing {
 
     private Reading<?> survey(int partitions) {
         surveyEnd = position.partition() + partitions;
+        // The number has grown while partitions were empty. The survey settles the empty ones, so those that are left
+        // probably have keys, and more of them than the page has room for would be read in vain.
         atOnce = Math.min(atOnce, entriesLeft());
         // The survey may fail or time out, and the partitions must then be listed one by one. So it gets only half of
         // the time that is left.

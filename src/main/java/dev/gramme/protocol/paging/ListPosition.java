@@ -74,7 +74,10 @@ public record ListPosition(
         return partition >= end;
     }
 
-    /** One of {@code parts} listings that together make up this one. */
+    /**
+     * One of {@code parts} listings that together make up this one. These are the segments of a parallel scan, each
+     * with its own share of the partitions.
+     */
     public ListPosition part(int number, int parts) {
         long partitions = (long) end - partition;
         return at(
@@ -83,7 +86,10 @@ public record ListPosition(
                 range);
     }
 
-    /** Whether the listing has yet to reach this name. */
+    /**
+     * Whether the listing has yet to reach this name. A scan of a table uses this to refuse a start key outside its
+     * segment, and to find the stretch that lies between two positions.
+     */
     public boolean isYetToList(int itsPartition, FullName name) {
         return itsPartition >= partition
                 && itsPartition < end

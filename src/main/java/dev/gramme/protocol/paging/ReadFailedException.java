@@ -26,6 +26,11 @@ public final class ReadFailedException extends RuntimeException {
         }
     }
 
+    /**
+     * Whether a step has failed only because the request's memory is used up, by either of the two exceptions that say
+     * so. A query or scan that has made progress then ends its page early, or repeats the read later, instead of
+     * failing.
+     */
     public static boolean isLackOfMemory(Throwable thrown) {
         return (thrown instanceof ReadFailedException read && read.failure == Failure.NO_MEMORY)
                 || (thrown instanceof Refusal refusal && refusal.failure() == Failure.NO_MEMORY);

@@ -45,7 +45,11 @@ public final class BackupRestore {
         return firstOutdatedPartition(keyStates, PurgeFence.of(PurgeFence.HIGHEST.value() - 1), clusterState) >= 0;
     }
 
-    /** Returns the first partition for which this node accepts nothing as old as {@code fence}; -1 if there is none. */
+    /**
+     * Returns the first partition for which this node accepts nothing as old as {@code fence}; -1 if there is none. An
+     * owner merges the states besides keeping hints, so they must also be no older than its own last purge, or they
+     * could bring deleted values back into its replica.
+     */
     public int firstOutdatedPartition(List<Message.KeyState> keyStates, PurgeFence fence, ClusterState clusterState) {
         PurgeFences purgeFences = clusterState.purgeFences();
         for (Message.KeyState entry : keyStates) {

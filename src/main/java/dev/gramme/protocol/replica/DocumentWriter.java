@@ -187,6 +187,8 @@ final class DocumentWriter {
     /** Refuses a hedged or retried change that is so old that the document may have applied and forgotten it. */
     private static void refuseIfLate(PutCommand command, DocumentState document, VersionSet before, Now now) {
         if (command.options().attempt() instanceof AttemptTimes attempt) {
+            // A document that remembers none of its changes may not know when it forgot them, and names the highest
+            // time. None can be later than the key's last write, and without that bound every attempt would be refused.
             long forgottenTime = Math.min(document.forgottenTime(), before.latestTime());
             attempt.rejectionOfChange(forgottenTime, now.wallMillis()).ifPresent(late -> {
                 throw new RefusedChangeException(Failure.LATE_ATTEMPT, late.reason());

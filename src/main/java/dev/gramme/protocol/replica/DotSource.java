@@ -26,12 +26,16 @@ public interface DotSource {
     boolean isProvisional();
 
     /**
-     * Covers all dots so far of the last boot's actor, while the current one is provisional. Empty otherwise. They
-     * belong to the last dots for which a background delete asks.
+     * Covers all dots so far of the last boot's actor, while the current one is provisional; empty otherwise. A
+     * background delete asks each node how far its actors have counted, to spare the versions that are written later.
+     * This node may resume that actor during the delete, so the answer must name it too.
      */
     CausalContext suspendedDots();
 
-    /** Whether the next call may wait for the disk, because few of the reserved dots are left. */
+    /**
+     * Whether the next call may wait for the disk, because few of the reserved dots are left. The runtime then keeps
+     * writes off the network threads, which must never block.
+     */
     default boolean mayWait() {
         return false;
     }

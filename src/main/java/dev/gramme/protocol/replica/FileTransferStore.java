@@ -89,7 +89,7 @@ public interface FileTransferStore {
         /**
          * Returns the work that makes the file durable, and then makes it visible for those keys of which this node
          * holds nothing yet. It fails if the partition has been dropped, has lost data or had tombstones purged since
-         * this call.
+         * this call. The file may then hold deleted values, or belong to a partition that this node has given up.
          *
          * <p>The loop calls this. From now on, the store {@linkplain ReplicaStore#holds holds} the partition.
          */

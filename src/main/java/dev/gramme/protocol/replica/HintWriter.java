@@ -130,7 +130,8 @@ final class HintWriter {
      */
     void recordFence(int partition, Key key, PurgeFence fence, PurgeFences purgeFences) {
         if (purgeFences.promisedFence(partition).isNone()) {
-            // This node has promised no fence for the partition. The hint stays unrecorded, and so counts as old.
+            // As far as this node knows, the partition has never had a purge, so it saves the memory for an entry.
+            // Should it learn that it has missed one, the hint counts as old, which can bring no deleted value back.
             return;
         }
         boolean first = stateView.hinted(partition, key).isEmpty();

@@ -48,7 +48,7 @@ public final class PartitionWriter {
         for (Message.KeyState offer : offers) {
             VersionSet owned = stateView.owned(partition, offer.key());
             // An equal state whose write has failed is only in memory. Asking for it again gets it written.
-            if (StateDigest.of(owned) != offer.digest() || !stateView.isStored(offer.key(), null)) {
+            if (StateDigest.of(owned) != offer.digest() || !stateView.isStored(offer.key(), /* hintFor= */ null)) {
                 keys.add(offer.key());
             } else {
                 batch.waitFor(offer.key(), /* hintFor= */ null);
@@ -58,7 +58,8 @@ public final class PartitionWriter {
     }
 
     /**
-     * Merges these states into those of this node, in one write. Ignores keys of other partitions.
+     * Merges these states into those of this node, in one write. Ignores keys of other partitions. The caller has
+     * checked only this one, and another may belong to another loop or owner.
      *
      * @return the ids of the writes to wait for
      * @throws StoreBrokenException if the partition's store can't be read; then nothing was done

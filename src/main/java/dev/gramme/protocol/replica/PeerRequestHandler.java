@@ -96,7 +96,7 @@ public final class PeerRequestHandler {
     }
 
     private static Message.ReplicaGetReply refusal(long id, ReplicaStatus status) {
-        return new Message.ReplicaGetReply(id, status, false, false, VersionSet.EMPTY);
+        return new Message.ReplicaGetReply(id, status, /* unchanged= */ false, /* hinted= */ false, VersionSet.EMPTY);
     }
 
     /** Returns whether the state was merged, and not refused. */

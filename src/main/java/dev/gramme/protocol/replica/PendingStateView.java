@@ -245,7 +245,9 @@ public final class PendingStateView {
 
     /** Whether the key's state was durable at {@code sequence}, and has not been written since. May wrongly say no. */
     boolean isDurableSince(long sequence, Key key) {
-        return lastEnded[slotOf(key)] <= sequence && pendingWrite(key, null) == null && isStored(key, null);
+        return lastEnded[slotOf(key)] <= sequence
+                && pendingWrite(key, /* hintFor= */ null) == null
+                && isStored(key, /* hintFor= */ null);
     }
 
     private static int slotOf(Key key) {

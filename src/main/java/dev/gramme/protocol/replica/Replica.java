@@ -135,7 +135,7 @@ public final class Replica implements LocalReplica {
 
     /** Whether the state that this node holds of the key as an owner is on its disk. */
     public boolean isOwnedStateDurable(Key key) {
-        return stateView.pendingWrite(key, null) == null && stateView.isStored(key, null);
+        return stateView.pendingWrite(key, /* hintFor= */ null) == null && stateView.isStored(key, /* hintFor= */ null);
     }
 
     @Override
@@ -196,8 +196,10 @@ public final class Replica implements LocalReplica {
             }
             VersionSet owned = stateView.owned(partition, key);
             VersionSet state = isHinted ? owned.mergeAndRemember(hinted) : owned;
-            // Check the status after the read, because a loss that affected the read is marked by now. In a lost
-            // partition, only a key without a state is in doubt, so one that has survived is answered as usual.
+            // Check the status after the read, because a loss that affected the read is marked by now. A partition is
+            // lost if it is damaged and its rebuild has found no intact replica. Only a key without a state is in doubt
+            // there. One that has survived is answered as usual, or its reads would fail until an operator accepts the
+            // loss.
             boolean hasSurvived = !state.isEmpty() && incompletePartitions.isLost(partition);
             return new ReadResult(
                     state, isHinted, hasSurvived ? ReplicaStatus.OK : incompletePartitions.statusOf(partition), fence);
@@ -370,9 +372,12 @@ public final class Replica implements LocalReplica {
         Mutation.SetState change = new Mutation.SetState(partition, key, merged);
         List<Mutation> unordered = UnorderedWrites.save(self, change, List.of(owned, state), event.cluster(), out);
         // Nothing is new. The caller must still wait if an earlier write of this state is not durable yet.
-        if (owned.equals(merged) && pointer == null && unordered.isEmpty() && stateView.isStored(key, null)) {
+        if (owned.equals(merged)
+                && pointer == null
+                && unordered.isEmpty()
+                && stateView.isStored(key, /* hintFor= */ null)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
-            return stateView.pendingWrite(key, null);
+            return stateView.pendingWrite(key, /* hintFor= */ null);
         }
         List<Mutation> logEntry = new ArrayList<>(unordered);
         // The sender's delta leads to its own state. If the merge has another result, the log needs a new delta.

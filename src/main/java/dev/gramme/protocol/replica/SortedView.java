@@ -59,6 +59,11 @@ final class SortedView {
             return new Row(name.sort(), position == null ? null : position.sort(), digest);
         }
 
+        /**
+         * Covers the versions and the ballot at which they were accepted. If a majority reports equal views, the
+         * coordinator relies on them, and a strong value is certain to be decided only if a majority has accepted it at
+         * the same ballot. The rest of the register says nothing about the value, and is left out.
+         */
         private static long digestOf(VersionSet state) {
             Ballot accepted = Register.of(state).accepted();
             return StateDigest.of(new VersionSet(state.context(), state.siblings()))

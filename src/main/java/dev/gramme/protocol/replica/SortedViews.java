@@ -97,8 +97,12 @@ public final class SortedViews {
             this.conditions = conditions;
             // One view gets at most half of the memory, so that its own growth does not evict it.
             this.view = new SortedView(first.range(), maxBytes / 2);
-            this.unread =
-                    KeyRange.ofRecords(first.range().bucket(), first.range().prefix(), Bytes.EMPTY, null, false);
+            this.unread = KeyRange.ofRecords(
+                    first.range().bucket(),
+                    first.range().prefix(),
+                    Bytes.EMPTY,
+                    /* to= */ null,
+                    /* backwards= */ false);
         }
 
         void fill(EventContext event) {

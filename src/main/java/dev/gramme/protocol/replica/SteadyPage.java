@@ -83,7 +83,9 @@ final class SteadyPage {
 
     /**
      * Whether this owner could vote on the partition's strong keys, by the same conditions as an acceptor. It also says
-     * no while a ring change moves the partition, because a majority of one ring then decides nothing.
+     * no while a ring change moves the partition, because a majority of one ring then decides nothing. An owner whose
+     * disk may have been rolled back or damaged may lack writes that it has accepted, and could confirm a stale value.
+     * The highest fence marks a joining node that has not learned of past purges yet.
      */
     private boolean mayVote(ClusterState cluster) {
         return cluster.view().topology().epoch() == topology.epoch()

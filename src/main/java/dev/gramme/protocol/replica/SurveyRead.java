@@ -110,6 +110,11 @@ final class SurveyRead {
         start(event);
     }
 
+    /**
+     * Whether to read the partition; if not, the coordinator lists it separately. A strict listing names the ring whose
+     * owners it counts, and 0 stands for any other. It needs all acknowledged writes, which a disk may lack until the
+     * other members have confirmed that it was not rolled back.
+     */
     private boolean mayAnswer(int partition, ClusterState cluster) {
         Topology topology = cluster.view().topology();
         long strictRing = request.first().ring();
@@ -151,12 +156,12 @@ final class SurveyRead {
             ListReply.Page page = switch (request.first()) {
                 case ListRequest.Keys keys ->
                     new ListReply.Keys(
-                            0,
+                            /* id= */ 0,
                             ReplicaStatus.OK,
-                            store.list(partition, keys.range(), keys.maxKeys(), false, wallMillis),
+                            store.list(partition, keys.range(), keys.maxKeys(), /* withStates= */ false, wallMillis),
                             PurgeFence.NONE);
                 case ListRequest.Buckets buckets ->
-                    new ListReply.Buckets(0, ReplicaStatus.OK, store.buckets(partition, buckets.after()));
+                    new ListReply.Buckets(/* id= */ 0, ReplicaStatus.OK, store.buckets(partition, buckets.after()));
             };
             return isIntact(partition) && store.generation(partition) == generation ? page : null;
         } catch (UnreadableException reportedByTheStore) {

@@ -53,8 +53,9 @@ public final class UnorderedWrites {
     private UnorderedWrites() {}
 
     /**
-     * Adds the pre-consensus history to a proposal that follows {@code latest}. Recording it waits until all members
-     * are known to support it, and it is dropped only if one is known not to.
+     * Adds the pre-consensus history to a proposal that follows {@code latest}. An older version can't read it, so the
+     * first one waits until all members are known to support it. An existing one shows that they did. It is kept even
+     * if a member's version is unknown now, or the deleted values of a returning member would be saved as copies.
      */
     public static VersionSet rememberingPreConsensusHistory(VersionSet proposal, VersionSet latest, ClusterView view) {
         boolean isSupported =
@@ -142,10 +143,15 @@ public final class UnorderedWrites {
         metadata.put(ORIGIN, original.bucket() + "/" + percentEncoded(original.name()) + sort);
         if (unordered.tombstone()) {
             metadata.put(DELETED, "true");
-            return new Content(false, Bytes.EMPTY, "application/octet-stream", metadata, Bytes.EMPTY);
+            return new Content(/* tombstone= */ false, Bytes.EMPTY, "application/octet-stream", metadata, Bytes.EMPTY);
         }
         return new Content(
-                false, unordered.value(), unordered.contentType(), metadata, Bytes.EMPTY, unordered.expiresMillis());
+                /* tombstone= */ false,
+                unordered.value(),
+                unordered.contentType(),
+                metadata,
+                Bytes.EMPTY,
+                unordered.expiresMillis());
     }
 
     private static String percentEncoded(Bytes name) {

@@ -29,9 +29,12 @@ public interface UnreadableFiles {
     boolean contains(int partition);
 
     /**
-     * Marks the partition incomplete, and then replaces its file by the rows that can be read. Waits for the disk.
+     * Marks the partition incomplete, and then replaces its file by the rows that can be read. Waits for the disk. The
+     * repair of bad sectors calls this once the error has lasted and all other owners vouch for their replicas, from
+     * which the rest is then rebuilt.
      *
-     * @return false, with nothing changed, if a last retry succeeds, or if the disk fails as a whole
+     * @return false, with nothing changed, if a last retry succeeds, or if the disk fails as a whole: the file is then
+     *     not at fault, and would be given up for nothing
      * @throws StoreBrokenException if the file can't be replaced now
      */
     boolean setAside(int partition);

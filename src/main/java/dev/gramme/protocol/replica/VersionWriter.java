@@ -197,7 +197,8 @@ final class VersionWriter {
 
     /**
      * Returns the latest renewed version. If there is none, because the values have expired since they were read or the
-     * key is deleted, returns the latest version of those.
+     * key is deleted, returns the latest version of those. The result of a write must name some version, even if this
+     * renewal has changed nothing.
      */
     private static Version latest(VersionSet renewed, Now now) {
         Version unexpired = renewed.unexpired(now.wallMillis()).latestValue();
@@ -253,7 +254,11 @@ final class VersionWriter {
         return replaced == null
                 ? null
                 : new NewState(
-                        before, replaced.dot(), replaced.time(), command.seen().withDot(replaced.dot()), 0);
+                        before,
+                        replaced.dot(),
+                        replaced.time(),
+                        command.seen().withDot(replaced.dot()),
+                        /* expiresMillis= */ 0);
     }
 
     /** @param replaces covers the siblings that the new version replaces */

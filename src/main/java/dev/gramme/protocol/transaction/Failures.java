@@ -12,7 +12,9 @@ final class Failures {
 
     static Transaction.Failed noMemory() {
         return new Transaction.Failed(
-                Failure.OVERLOADED, "other transactions leave no memory for its values: try again later", false);
+                Failure.OVERLOADED,
+                "other transactions leave no memory for its values: try again later",
+                /* mayHaveActed= */ false);
     }
 
     /** Passes on why one of the transaction's commands, such as a lock, has failed or has an unknown result. */

@@ -87,7 +87,7 @@ final class Heartbeats {
      */
     Heartbeat forRecovery(Bytes transaction) {
         announceNanos = Long.MIN_VALUE;
-        return add(new Heartbeat(new Attempt(transaction, null), 0));
+        return add(new Heartbeat(new Attempt(transaction, /* dot= */ null), /* quietMillis= */ 0));
     }
 
     private Heartbeat add(Heartbeat heartbeat) {

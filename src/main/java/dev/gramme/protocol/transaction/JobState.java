@@ -32,7 +32,11 @@ enum JobState {
         return this == COMMITTING || this == RELEASING;
     }
 
-    /** Returns {@code next}. Above all, a job that may have committed must never abandon its locks. */
+    /**
+     * Returns {@code next}. Above all, a job that may have committed must never abandon its locks. Its new values are
+     * written by the releases of those locks, and would be lost for some keys. Any state may end, because the recovery
+     * finishes what a job leaves.
+     */
     JobState to(JobState next) {
         Invariants.check(next == ENDED || mayLeadTo(next), "a transaction takes its steps in order");
         return next;

@@ -164,9 +164,12 @@ final class LockedKeys {
                         commits ? writes : List.of()));
     }
 
-    /** Falls back to the default properties, because the key's DynamoDB table may have been deleted meanwhile. */
+    /**
+     * Falls back to the default properties, because the key's DynamoDB table may have been deleted meanwhile. Only the
+     * rules for values, such as the time to live, are taken from them, so the number of replicas is arbitrary.
+     */
     static BucketProperties bucketOf(Key key, Catalogue buckets) {
-        return buckets.getOrDefault(key.bucket(), BucketProperties.defaults(key.bucket(), 1));
+        return buckets.getOrDefault(key.bucket(), BucketProperties.defaults(key.bucket(), /* replicas= */ 1));
     }
 
     /** Returns the releases that drop all locks and write nothing. */

@@ -91,8 +91,8 @@ final class Locking {
         } else if (next.isEmpty()) {
             listener.allLocked();
         } else if (node.hasPassed(deadlineNanos)) {
-            listener.lockingFailed(
-                    Failures.late(next.getFirst().key() + " could not be locked before the deadline", false));
+            listener.lockingFailed(Failures.late(
+                    next.getFirst().key() + " could not be locked before the deadline", /* mayHaveActed= */ false));
         } else {
             sendLocks(next, asksForValues);
         }
@@ -104,8 +104,8 @@ final class Locking {
         Action lock = new Action.Lock(keys.transaction().name(), attempt, mayWait);
         SortedMap<Key, PutOutcome> outcomes = new TreeMap<>();
         for (Transaction.Operation operation : next) {
-            Preconditions preconditions =
-                    new Preconditions(asksForValues && LockedKeys.needsValue(operation), null, null);
+            Preconditions preconditions = new Preconditions(
+                    asksForValues && LockedKeys.needsValue(operation), /* match= */ null, /* noneMatch= */ null);
             untilDeadline.send(operation.key(), lock, preconditions, beganTime, outcome -> {
                 outcomes.put(operation.key(), outcome);
                 if (outcomes.size() == next.size()) {

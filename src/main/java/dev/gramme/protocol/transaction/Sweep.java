@@ -57,7 +57,8 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     private static final int CHECK_MILLIS = 100;
 
     /** The content of every note. Only its key matters. */
-    private static final VersionSet NOTE = Register.alone(new Version(Register.NEVER_WRITTEN, 0, Content.delete()));
+    private static final VersionSet NOTE =
+            Register.alone(new Version(Register.NEVER_WRITTEN, /* time= */ 0, Content.delete()));
 
     /**
      * An overdue key is reported every second, but its state may have megabytes. So it is read again no faster than
@@ -119,7 +120,10 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
                 && TransactionStatus.stateOf(status.content()) == TransactionStatus.State.DECIDED;
     }
 
-    /** Whether one of the watched keys is such a status, or may be one because it has not been read yet. */
+    /**
+     * Whether one of the watched keys is such a status, or may be one because it has not been read yet. A backup's
+     * snapshot is refused as busy while that is so.
+     */
     public boolean mayKnowDecision() {
         return watched.values().stream().anyMatch(each -> each.isDecision || each.lock == null);
     }
@@ -256,7 +260,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     public void found(int partition, Key note, EventContext event) {
         Key key = FieldCodec.readKey(new ByteReader(note.name()));
         if (!watched.containsKey(key)) {
-            watch(key, 0, event);
+            watch(key, /* extraMillis= */ 0, event);
         }
     }
 }

@@ -36,7 +36,7 @@ public record Transaction(
      */
     public record Operation(KeyCommand command, boolean writes) {
         public static Operation get(Key key) {
-            return new Operation(new GetCommand(key, RequestOptions.DEFAULT), false);
+            return new Operation(new GetCommand(key, RequestOptions.DEFAULT), /* writes= */ false);
         }
 
         public Key key() {
@@ -55,7 +55,7 @@ public record Transaction(
      */
     public record Decided(List<PutOutcome> outcomes, boolean isRepeated) implements Outcome {
         public Decided(List<PutOutcome> outcomes) {
-            this(outcomes, false);
+            this(outcomes, /* isRepeated= */ false);
         }
 
         public boolean isCommitted() {
@@ -76,7 +76,10 @@ public record Transaction(
         }
     }
 
-    /** A transaction that only reads has a random name and no digest, so no retry looks for its outcomes. */
+    /**
+     * A transaction that only reads has a random name and no digest, so no retry looks for its outcomes. Its status
+     * then leaves them out, which saves storing the values that it has read.
+     */
     boolean mayBeRepeated() {
         return !digest.isEmpty();
     }

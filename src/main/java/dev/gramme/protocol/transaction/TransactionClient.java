@@ -41,7 +41,8 @@ final class TransactionClient {
      * A node refuses writes for half a second after its process has stalled, which these retries are meant to bridge.
      * Trying for longer would only keep the transaction's other keys locked.
      */
-    private static final RetryPolicy RETRIES = new RetryPolicy(5, 20, 320, RetryPolicy::isTransient);
+    private static final RetryPolicy RETRIES = new RetryPolicy(
+            /* maxRetries= */ 5, /* firstPauseMillis= */ 20, /* maxPauseMillis= */ 320, RetryPolicy::isTransient);
 
     /** The size that is assumed for a key's value if this node has not locked the key, and so has not learnt it. */
     static final int UNKNOWN_BYTES = 256 << 10;
@@ -88,7 +89,8 @@ final class TransactionClient {
     void send(Key key, Action action, Preconditions preconditions, long requestTime, Consumer<PutOutcome> then) {
         // The content has its expiry already, if any. A bucket's time to live must not add one.
         RequestOptions options = options().withTtlSeconds(TimeToLive.UNLIMITED);
-        PutCommand command = new PutCommand(key, CausalContext.EMPTY, 0, action, options, requestTime, preconditions);
+        PutCommand command = new PutCommand(
+                key, CausalContext.EMPTY, /* seenTime= */ 0, action, options, requestTime, preconditions);
         client.put(command, RETRIES, node.now(), (outcome, now) -> then.accept(outcome));
     }
 
@@ -144,7 +146,7 @@ final class TransactionClient {
 
     private void replace(Key key, @Nullable Dot replaced, Content content, Consumer<PutOutcome> then) {
         Action put = new Action.Put(content.withIdempotencyKey(idempotencyKeys.get()));
-        send(key, put, Preconditions.replacing(replaced), 0, then);
+        send(key, put, Preconditions.replacing(replaced), /* requestTime= */ 0, then);
     }
 
     /**
@@ -174,7 +176,7 @@ final class TransactionClient {
             ToIntFunction<Key> oldBytes,
             Runnable then,
             Consumer<PutOutcome> otherwise) {
-        release(releases, 0, new HashSet<>(), oldBytes, then, otherwise);
+        release(releases, /* time= */ 0, new HashSet<>(), oldBytes, then, otherwise);
     }
 
     private void release(

@@ -67,7 +67,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     /** The locks whose releases have succeeded, so that a further try skips them. Used only for lookups. */
     private final Set<Dot> released = new HashSet<>();
 
-    private final Backoff releasePauses = new Backoff(250, 1_000);
+    private final Backoff releasePauses = new Backoff(/* firstMillis= */ 250, /* maxMillis= */ 1_000);
     private JobState state = JobState.QUEUED;
     private boolean isAnswered;
     /**
@@ -136,7 +136,12 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
             untilDeadline.after(POLL_MILLIS, this::pollEarlier);
         } else {
             // The null demands that there is no status yet. An open status never expires, so the 0 has no effect.
-            untilDeadline.write(statusKey, null, TransactionStatus.open(transaction.digest()), 0, this::opened);
+            untilDeadline.write(
+                    statusKey,
+                    /* replaced= */ null,
+                    TransactionStatus.open(transaction.digest()),
+                    /* rememberedMillis= */ 0,
+                    this::opened);
         }
     }
 

@@ -45,7 +45,7 @@ public record TransactionStatus(
     /** The command that unlocks one key and may write its new value. It names the lock by the lock's own dot. */
     public record Release(Key key, Action.Release action) {
         static Release withoutWrite(Key key, Dot lock) {
-            return new Release(key, new Action.Release(lock, null));
+            return new Release(key, new Action.Release(lock, /* content= */ null));
         }
     }
 
@@ -90,9 +90,21 @@ public record TransactionStatus(
         return releases.stream().anyMatch(release -> release.action.content() != null) ? status : status.ended();
     }
 
+    /**
+     * Leaves out the returned value or the error's detail. An ended status stays for as long as retries may come, and
+     * would otherwise keep megabytes. A retry still learns whether each operation has succeeded.
+     */
     private static PutOutcome shortened(PutOutcome outcome) {
         return outcome instanceof PutOutcome.Written w
-                ? new PutOutcome.Written(w.dot(), w.time(), w.context(), w.coordinator(), 0, 0, 1, w.expiresMillis())
+                ? new PutOutcome.Written(
+                        w.dot(),
+                        w.time(),
+                        w.context(),
+                        w.coordinator(),
+                        /* acks= */ 0,
+                        /* hints= */ 0,
+                        /* siblings= */ 1,
+                        w.expiresMillis())
                 : new PutOutcome.Failed(((PutOutcome.Failed) outcome).failure(), "");
     }
 
@@ -136,9 +148,9 @@ public record TransactionStatus(
             long rememberedMillis = in.varint("the time to remember");
             Bytes digest = in.bytes("digest");
             Dot attempt = CommandCodec.readDot(in);
-            List<PutOutcome> outcomes = in.list("outcomes", 1, () -> StoredOutcome.read(in));
+            List<PutOutcome> outcomes = in.list("outcomes", /* leastBytesEach= */ 1, () -> StoredOutcome.read(in));
             List<Release> releases = new ArrayList<>();
-            for (int left = in.items("releases", 1); left > 0; left--) {
+            for (int left = in.items("releases", /* leastBytesEach= */ 1); left > 0; left--) {
                 Key locked = FieldCodec.readKey(in);
                 Dot lock = CommandCodec.readDot(in);
                 releases.add(new Release(

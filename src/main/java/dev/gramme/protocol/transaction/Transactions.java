@@ -149,7 +149,8 @@ public final class Transactions {
         Now now = node.now();
         Transaction dated = withExpiries(transaction, buckets, now);
         // If the machine's clock has jumped forward, a time to live counts from the later time. A lease could then
-        // outlast its holder by the whole jump, so such a transaction is refused.
+        // outlast its holder by the whole jump, so such a transaction is refused. So is any while the clock is
+        // unconfirmed: it may be far ahead, and would take live values for expired.
         boolean mayExpireLate =
                 now.trust() == Now.Trust.JUMPED && !expiriesOf(dated).equals(expiriesOf(transaction));
         if (rejection.isEmpty() && (!now.isConfirmed() || mayExpireLate)) {
@@ -159,10 +160,10 @@ public final class Transactions {
             done.accept(new Transaction.Failed(
                     Failure.OVERLOADED,
                     MAX_JOBS + " transactions are in progress at this node: try again later",
-                    false));
+                    /* mayHaveActed= */ false));
         } else if (rejection.isPresent()) {
             done.accept(
-                    new Transaction.Failed(Failure.UNAVAILABLE, rejection.get().reason(), false));
+                    new Transaction.Failed(Failure.UNAVAILABLE, rejection.get().reason(), /* mayHaveActed= */ false));
         } else {
             LockedKeys keys = new LockedKeys(dated, buckets, self);
             TransactionJob job =
@@ -230,7 +231,10 @@ public final class Transactions {
         }
     }
 
-    /** Whether a transaction that writes has started here, and has not been answered. */
+    /**
+     * Whether a transaction that writes has started here, and has not been answered. A backup's snapshot waits for
+     * these, or it could have only a part of their writes.
+     */
     public boolean isWriting() {
         return queue.isWriting();
     }

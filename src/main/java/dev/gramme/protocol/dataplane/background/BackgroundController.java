@@ -222,6 +222,10 @@ public final class BackgroundController implements BackgroundAdmission {
         return budget;
     }
 
+    /**
+     * Charges the bytes that work has read from files, which may be many more than it finds there. The work later
+     * reports its slices too, so the bytes are noted as prepaid, or it would wait for them twice.
+     */
     @Override
     public void chargeRead(BackgroundWork work, long bytes, long nowNanos) {
         start(nowNanos);
@@ -320,6 +324,7 @@ public final class BackgroundController implements BackgroundAdmission {
             bytes += usedBytes;
             long prepaid = Math.min(usedBytes, prepaidBytes[work.ordinal()]);
             prepaidBytes[work.ordinal()] -= prepaid;
+            // The prepaid bytes were counted by chargeRead().
             windowBytes += usedBytes - prepaid;
             // The bytes are converted to time at the present rate. All budgets wait for ofAllNanos of it; the rest, if
             // any, is this budget's own deficit.

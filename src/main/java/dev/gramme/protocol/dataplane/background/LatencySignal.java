@@ -9,21 +9,37 @@ package dev.gramme.protocol.dataplane.background;
  */
 public enum LatencySignal {
     /** Nanoseconds from the moment when a loop takes a client's read from its queue until it answers. */
-    GETS(true, 10_000_000, 500_000_000, 25_000_000),
+    GETS(
+            /* isFromClients= */ true,
+            /* minLimit= */ 10_000_000,
+            /* maxLimit= */ 500_000_000,
+            /* initialLimit= */ 25_000_000),
     /**
      * Nanoseconds from the moment when a loop takes a client's write from its queue until it answers. Writes are
      * measured separately because they wait for disks, so their usual latency would hide slow reads.
      */
-    PUTS(true, 10_000_000, 500_000_000, 50_000_000),
+    PUTS(
+            /* isFromClients= */ true,
+            /* minLimit= */ 10_000_000,
+            /* maxLimit= */ 500_000_000,
+            /* initialLimit= */ 50_000_000),
     /**
      * Nanoseconds from the moment when a loop takes another node's replica write from its queue until it answers, when
      * the write is durable.
      */
-    REPLICA_WRITES(true, 10_000_000, 500_000_000, 50_000_000),
+    REPLICA_WRITES(
+            /* isFromClients= */ true,
+            /* minLimit= */ 10_000_000,
+            /* maxLimit= */ 500_000_000,
+            /* initialLimit= */ 50_000_000),
     /** Nanoseconds by which a loop's tick is late; only for operators to see. */
-    LATE_TICKS(false, 20_000_000, 500_000_000, 20_000_000),
+    LATE_TICKS(
+            /* isFromClients= */ false,
+            /* minLimit= */ 20_000_000,
+            /* maxLimit= */ 500_000_000,
+            /* initialLimit= */ 20_000_000),
     /** Events that wait for a loop at its tick; only for operators to see. */
-    QUEUED_EVENTS(false, 64, 4_096, 64);
+    QUEUED_EVENTS(/* isFromClients= */ false, /* minLimit= */ 64, /* maxLimit= */ 4_096, /* initialLimit= */ 64);
 
     /** Whether clients wait for what is measured. Only these signals change the rate. */
     final boolean isFromClients;

@@ -57,7 +57,11 @@ final class RecoveryRate {
         usedNanos = nowNanos;
     }
 
-    /** Whether a read of this kind may be for a recovery. Other work must not pay for it then. */
+    /**
+     * Whether a read of this kind may be for a recovery. Reads do not say whom they serve, so any within a second after
+     * a recovery's slice counts. Charged to the shared rate, they would starve the other work, because a recovery goes
+     * on at its minimum however low that rate is.
+     */
     boolean mayBeReading(BackgroundWork work, long nowNanos) {
         return hasRun() && nowNanos - usedNanos < SECOND_NANOS && KINDS.contains(work);
     }

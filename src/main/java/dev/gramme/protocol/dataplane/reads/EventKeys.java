@@ -44,9 +44,9 @@ final class EventKeys {
     }
 
     /**
-     * Whether a majority of the key's other owners could serve this request without this node's replica. A local quorum
-     * counts only this site's owners, of which there may be too few. A forwarded put can be handed back only if it is
-     * an offer.
+     * Whether a majority of the key's other owners could serve this request, so that it need not wait for a stalled
+     * disk here. A local quorum counts only this site's owners, of which there may be too few. A forwarded put must be
+     * an <em>offer</em>, which this node may decline so that its sender turns to another owner.
      */
     static boolean mayGoElsewhere(DataEvent event, ClusterState cluster) {
         return switch (event) {

@@ -67,7 +67,8 @@ public final class KeyLoads implements OwnDisk {
 
     /**
      * Decides whether the disk is stalled or hung. Reads are timed from the first call that sees them. Only small ones
-     * count, because a large one takes long on a healthy disk too.
+     * count, because a large one takes long on a healthy disk too. While it is stalled, requests go to other owners.
+     * While it is hung, reads on the loop itself also fail at once, because one would stop all keys of the loop.
      */
     void checkForStall(long timeoutNanos, long nowNanos) {
         isStalled = false;
@@ -91,6 +92,10 @@ public final class KeyLoads implements OwnDisk {
         return inFlight.size();
     }
 
+    /**
+     * Whether requests for the key should skip this node's slow disk. They could not reach a majority without it if too
+     * few other owners are up, and then waiting is better than failing.
+     */
     @Override
     public boolean isStalled(Key key, ClusterState cluster) {
         if (!isStalled) {

@@ -70,7 +70,10 @@ final class KeyWait implements KeyLoads.Listener {
         }
     }
 
-    /** Ends the wait without its loads. */
+    /**
+     * Ends the wait without its loads, because the event has timed out, or the disk has stalled and other owners can
+     * serve it. The event and its followers would otherwise stay parked until the disk answers.
+     */
     void abandon(PlaneEffects out) {
         if (!hasEnded) {
             end(out);

@@ -35,7 +35,8 @@ public final class PlaneReads implements DiskReads {
     static final int MAX_PAGES = 1_024;
 
     /**
-     * These must stay the same while a page is read.
+     * These must stay the same while a page is read. Otherwise the page may lack keys that were dropped or lost during
+     * the read, and yet be passed on as that of a complete owner.
      *
      * @param epoch changes when a ring change sends requests to other owners
      * @param generation changes when the store drops or replaces the partition's data

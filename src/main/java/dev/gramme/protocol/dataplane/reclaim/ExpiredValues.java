@@ -122,6 +122,8 @@ public final class ExpiredValues {
 
     private boolean mayReclaim(int partition, EventContext event) {
         ClusterView view = event.cluster().view();
+        // An unconfirmed clock may be far ahead, and would turn live values into stubs. A partition that is being
+        // received or rebuilt is left to a later pass, which only postpones its stubs.
         return event.now().isConfirmed()
                 && view.topology().settled().owns(self, partition)
                 // A cluster gets its id only when all members support stubs. So an id proves that support, even for a

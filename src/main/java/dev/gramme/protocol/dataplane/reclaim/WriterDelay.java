@@ -73,6 +73,8 @@ public final class WriterDelay {
      */
     private static boolean mayAddValue(PutCommand command) {
         Action action = command.action();
+        // The expiry of a table deletes an item by a write whose idempotency key begins with a marker. Delaying it
+        // would slow down the very work that the writers are waiting for.
         return BackupContents.isOfClient(command.key())
                 && !(action instanceof Action.Repeatable)
                 && !(action instanceof Action.Put put && put.content().tombstone())
