@@ -56,7 +56,10 @@ public record ClusterIdentity(long id, boolean predatesIds, SortedMap<Long, Long
         return new ClusterIdentity(id, predatesIds, rings);
     }
 
-    /** Whether this node has used another ring of that version. */
+    /**
+     * Whether this node has used another ring of that version. A node that reports this one then has another history,
+     * and is refused. An unknown version proves nothing.
+     */
     public boolean contradicts(long version, long hash) {
         return pastRings.getOrDefault(version, hash) != hash;
     }

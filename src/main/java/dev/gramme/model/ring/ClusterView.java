@@ -382,6 +382,8 @@ public final class ClusterView {
         List<NodeId> before = sites.near(topology.remainingOwners(partition, self));
         List<NodeId> after = sites.near(topology.latest().owners(partition));
         LinkedHashSet<NodeId> all = new LinkedHashSet<>(before);
+        // An owner that stays keeps its writes in the site, so only those that leave must be copied. But if the site
+        // grows, the new owners might form a local quorum by themselves, and need the writes of all.
         if (after.size() <= before.size()) {
             after.forEach(all::remove);
         }

@@ -26,12 +26,14 @@ public record Eviction(RingMember member, BitSet partitions, boolean isAutomatic
 
     /**
      * Whether {@code next} follows {@code ring} without an operator: by an automatic eviction, or by nothing but the
-     * rejoin of the evicted member. Every member can tell that from the two rings alone.
+     * rejoin of the evicted member. Every member can tell that from the two rings alone. Such a step keeps the changes
+     * that an operator has staged, and the members may withdraw it by themselves.
      */
     public static boolean isAutomaticStep(Ring ring, Ring next) {
         if (next.version() != ring.version() + 1) {
             return false;
         }
+        // Nobody is evicted so far, so the step can only begin an eviction. Otherwise it can only end that one.
         if (!(ring.eviction() instanceof Eviction ended)) {
             return next.eviction() instanceof Eviction begun && begun.isAutomatic();
         }

@@ -31,7 +31,8 @@ public record FullName(Bytes key, Bytes sort) implements Comparable<FullName> {
 
     /**
      * Returns both parts as bytes of the same order: the key with each zero written as 0 255, then 0 1 and the sort
-     * key.
+     * key. The end mark sorts below anything by which a key can go on, so all records of a key precede a longer key.
+     * Without the escape, a zero in the key could be taken for that mark.
      */
     public Bytes joined() {
         int zeros = 0;

@@ -19,6 +19,9 @@ public record Liveness(State state, boolean writable) {
     }
 
     public static final Liveness UP = new Liveness(State.UP, /* writable= */ true);
+    /**
+     * Also stands for a member of which nothing is known. It is writable only in that its disk is not known to be full.
+     */
     public static final Liveness DOWN = new Liveness(State.DOWN, /* writable= */ true);
 
     public boolean isReadable() {

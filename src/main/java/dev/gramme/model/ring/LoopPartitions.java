@@ -14,7 +14,7 @@ import java.util.Arrays;
  */
 public record LoopPartitions(int loop, int loops) {
     /** The partitions of a node's only loop. */
-    public static final LoopPartitions ALL = new LoopPartitions(0, 1);
+    public static final LoopPartitions ALL = new LoopPartitions(/* loop= */ 0, /* loops= */ 1);
 
     /** Returns the number of the loop that has {@code partition}. */
     public static int loopOf(int partition, int loops) {

@@ -8,8 +8,8 @@ public record NodeId(String name) implements Comparable<NodeId> {
     private static final String NO_NAME = "\1";
 
     /**
-     * A placeholder for file formats that have a field for a node id where no node is meant. It comes before all other
-     * ids.
+     * Stands where a node id is required but no node is meant: the outbox, for example, is stored as hints for this
+     * owner. No real node can have its name, and it comes before all other ids.
      */
     public static final NodeId NOBODY = new NodeId(NO_NAME);
 

@@ -42,7 +42,7 @@ public final class Ring {
      * @throws IllegalArgumentException if an owner is not a member, or appears twice in one list
      */
     public Ring(long version, int replicas, SortedMap<NodeId, RingMember> members, List<List<NodeId>> owners) {
-        this(version, replicas, members, owners, null);
+        this(version, replicas, members, owners, /* eviction= */ null);
     }
 
     private Ring(
@@ -90,7 +90,7 @@ public final class Ring {
 
     /** Returns the ring of a node that knows none yet: version 0, without members and owners. */
     public static Ring empty(int partitions, int replicas) {
-        return new Ring(0, replicas, new TreeMap<>(), Collections.nCopies(partitions, List.of()));
+        return new Ring(/* version= */ 0, replicas, new TreeMap<>(), Collections.nCopies(partitions, List.of()));
     }
 
     public long version() {
@@ -160,7 +160,8 @@ public final class Ring {
 
     /**
      * Whether this is the first ring of a cluster that one node has founded alone. Such a node may have lost its disk,
-     * and may yet turn out to be a member of another cluster.
+     * and may yet turn out to be a member of another cluster. So its cluster id does not spread, and it may give this
+     * ring up for one that lists it.
      */
     public boolean isOfLoneFounder() {
         return version == 1 && members.size() == 1;

@@ -37,10 +37,12 @@ public final class RingHash {
     }
 
     /**
-     * Returns the hash of a proposed ring and the members excluded from the transition. Without excluded members it is
-     * the hash of the ring.
+     * Returns the hash in a proposal's id. It covers the members that the transition no longer waits for, so that the
+     * id shows who knows of their exclusion. They must be sorted, or nodes would compute different ids.
      */
     static long of(Ring ring, Collection<NodeId> excluded) {
+        // The usual case. Nothing relies on the two hashes being equal, but the shortcut must stay: nodes of different
+        // releases compare ids, and would not recognise each other's proposal if the formula changed.
         if (excluded.isEmpty()) {
             return ring.hash();
         }
@@ -63,6 +65,7 @@ public final class RingHash {
         for (int i = 0; i < text.length(); i++) {
             hash = hash * Hashes.FNV_PRIME ^ text.charAt(i);
         }
+        // Adds nothing, but mixes the last characters into all bits.
         add(0);
     }
 

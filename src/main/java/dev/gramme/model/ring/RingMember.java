@@ -21,7 +21,11 @@ public record RingMember(NodeId id, String zone, int weight) {
         }
     }
 
-    /** Whether this is the zone of a node without {@code --zone}, or of a pod whose host has no label. */
+    /**
+     * Whether this is the zone of a node without {@code --zone}, or of a pod whose host has no label. It counts as a
+     * separate zone, so two replicas may share a real one. Plans and the doctor warn of that if other members have
+     * zones.
+     */
     public static boolean isNoZone(String zone) {
         return zone.equals("default") || zone.equals(UNLABELLED_ZONE);
     }

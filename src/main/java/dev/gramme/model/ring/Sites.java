@@ -21,7 +21,8 @@ import java.util.TreeMap;
  */
 public record Sites(String zone, int roundTripMillis, SortedMap<NodeId, String> zones, boolean isConfirmed) {
 
-    public static final Sites ONE = new Sites("", 0, Collections.emptySortedMap(), /* isConfirmed= */ false);
+    public static final Sites ONE =
+            new Sites("", /* roundTripMillis= */ 0, Collections.emptySortedMap(), /* isConfirmed= */ false);
 
     /** @param configuredZone counts only while {@code self} is in no ring */
     public static Sites of(Topology topology, NodeId self, String configuredZone, int roundTripMillis) {
@@ -29,6 +30,7 @@ public record Sites(String zone, int roundTripMillis, SortedMap<NodeId, String> 
             return ONE;
         }
         SortedMap<NodeId, String> zones = new TreeMap<>();
+        // A later ring overwrites an earlier one, so a member that is changing its zone counts where reads expect it.
         for (Ring ring : List.of(topology.settled(), topology.latest(), topology.readRing())) {
             ring.members().forEach((id, member) -> zones.put(id, member.zone()));
         }

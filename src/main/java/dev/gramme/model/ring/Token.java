@@ -37,6 +37,8 @@ public record Token(long high, long low) {
         // 2^64 = partitions * width + rest
         long width = Long.divideUnsigned(-1, partitions);
         long rest = Long.remainderUnsigned(-1, partitions) + 1;
+        // The partition's lowest token: partition * 2^64 / partitions, without overflow. Rounding down would give the
+        // last token of the previous partition.
         long first = partition * width + Math.ceilDiv(partition * rest, partitions);
         return new Token(first + Math.unsignedMultiplyHigh(high, width), low);
     }

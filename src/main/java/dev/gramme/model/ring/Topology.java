@@ -70,7 +70,8 @@ public record Topology(
 
     /**
      * Whether the transition moves the partition, and may have ended at other nodes already. That is possible once this
-     * node is in the last phase, {@link Phase#READY}, or may have been before it lost its disk.
+     * node is in the last phase, {@link Phase#READY}, or may have been before it lost its disk. Writes may then reach
+     * the new owners alone, so the old ones can no longer vouch for the partition.
      */
     public boolean mayHaveMoved(int partition) {
         return (phase == Phase.READY || isPhaseForgotten) && quorums(partition).size() > 1;
@@ -268,7 +269,10 @@ public record Topology(
         return settled.evicted() instanceof NodeId evicted ? evicted : latest().evicted();
     }
 
-    /** Whether the transition evicts an owner of the partition, whose replica is out of reach but not lost. */
+    /**
+     * Whether the transition evicts an owner of the partition, whose replica is out of reach but not lost. It may have
+     * the only copy of a write, so a rebuild of the partition waits for it too.
+     */
     public boolean evictsOwnerOf(int partition) {
         return latest().evicted() instanceof NodeId evicted && settled.owns(evicted, partition);
     }

@@ -83,7 +83,10 @@ public final class CausalContext {
         return false;
     }
 
-    /** Returns a context with the last dot of each long range only, for members that understand no ranges. */
+    /**
+     * Returns a context with the last dot of each long range only, for members that understand no ranges. Covering less
+     * is safe: at worst a replaced version stays as a sibling.
+     */
     public CausalContext withoutLongRanges() {
         return hasLongRanges()
                 ? vector().withRanges(ranges.stream()

@@ -68,7 +68,7 @@ public record Content(
             String contentType,
             SortedMap<String, String> metadata,
             Bytes idempotencyKey) {
-        this(tombstone, value, contentType, metadata, idempotencyKey, 0);
+        this(tombstone, value, contentType, metadata, idempotencyKey, /* expiresMillis= */ 0);
     }
 
     public static Content value(Bytes value, String contentType) {

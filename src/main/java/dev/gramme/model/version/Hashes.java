@@ -52,7 +52,10 @@ public final class Hashes {
         return (int) crc.getValue();
     }
 
-    /** Starts the checksum of a write: whether it is a delete, and its value. */
+    /**
+     * Starts the checksum of a write: whether it is a delete, and its value. It tells a retry from another write that
+     * reuses the idempotency key. The first byte tells a delete from an empty value.
+     */
     public static CRC32C ofWrite(boolean isDelete, Bytes value) {
         CRC32C crc = new CRC32C();
         crc.update(isDelete ? 1 : 0);

@@ -38,7 +38,7 @@ public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
 
     /**
      * The time for steps that make an expiry permanent. An unconfirmed clock may be far ahead and would destroy live
-     * values, so until it is confirmed, this is the start of 1970.
+     * values, so until it is confirmed, this is the first millisecond of 1970, by which nothing is due.
      */
     public long confirmedMillis() {
         return isConfirmed() ? wallMillis : 1;

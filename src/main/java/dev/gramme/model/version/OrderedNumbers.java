@@ -31,7 +31,8 @@ public final class OrderedNumbers {
         byte[] digits = Bytes.utf8(number.unscaledValue().abs().toString()).array();
         ByteBuffer out =
                 ByteBuffer.allocate(digits.length + Integer.BYTES + 2).put(number.signum() < 0 ? NEGATIVE : POSITIVE);
-        // The last byte is lower than any digit, so that 0.12 comes before 0.123, and -0.12 after -0.123.
+        // The exponent's sign bit is flipped, so that negative exponents sort first as unsigned bytes. The last byte is
+        // lower than any digit, so that 0.12 comes before 0.123, and -0.12 after -0.123.
         byte[] bytes = out.putInt((number.precision() - number.scale()) ^ Integer.MIN_VALUE)
                 .put(digits)
                 .put((byte) '.')
@@ -56,6 +57,8 @@ public final class OrderedNumbers {
         String fraction = new String(bytes, 1 + Integer.BYTES, digits, StandardCharsets.US_ASCII);
         try {
             BigDecimal number = new BigDecimal((bytes[0] == NEGATIVE ? "-0." : "0.") + fraction + "E" + exponent);
+            // Other bytes may parse by chance, for example with a wrong sign byte. Only a true encoding comes out the
+            // same.
             return of(number).equals(ordered) ? number : null;
         } catch (NumberFormatException | ArithmeticException notNumber) {
             return null;

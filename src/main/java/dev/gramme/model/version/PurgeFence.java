@@ -67,6 +67,8 @@ public record PurgeFence(long value) {
      * @param mixed a well mixed number that differs for each purge; its first bits become the unique part
      */
     public PurgeFence next(long latestMillis, long mixed) {
+        // At least a second after this fence, so that it is newer whatever its unique bits are. And after the latest
+        // tombstone, or a restore would accept a backup that lacks it.
         long seconds = Math.max((value >> UNIQUE_BITS) + 1, Math.floorDiv(latestMillis, MILLIS_PER_SECOND) + 1);
         return of(seconds << UNIQUE_BITS | mixed >>> (Long.SIZE - UNIQUE_BITS));
     }

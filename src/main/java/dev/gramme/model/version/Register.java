@@ -46,7 +46,7 @@ public record Register(
     }
 
     public Register(Ballot accepted, Ballot promised, Bytes requests) {
-        this(accepted, promised, requests, null, Bytes.EMPTY, CausalContext.EMPTY);
+        this(accepted, promised, requests, /* lock= */ null, Bytes.EMPTY, CausalContext.EMPTY);
     }
 
     /** Returns the register of a state. A state without one has accepted and promised nothing. */
@@ -91,7 +91,8 @@ public record Register(
     /** Returns the state after its owner has promised a ballot. */
     public static VersionSet promising(VersionSet state, Ballot ballot) {
         Register register = of(state);
-        VersionSet carrier = state.isEmpty() ? alone(new Version(NEVER_WRITTEN, 0, Content.delete())) : state;
+        VersionSet carrier =
+                state.isEmpty() ? alone(new Version(NEVER_WRITTEN, /* time= */ 0, Content.delete())) : state;
         return carrier.with(new Register(
                 register.accepted,
                 register.promised.max(ballot),

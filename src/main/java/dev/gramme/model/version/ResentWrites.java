@@ -53,7 +53,10 @@ public record ResentWrites(List<Entry> entries) {
         return entries.size() <= limit ? this : of(entries.stream().skip(entries.size() - limit));
     }
 
-    /** Adds a write, unless it is known. */
+    /**
+     * Adds a write, unless its idempotency key is known. Each further retry could otherwise add an entry, with another
+     * dot or time, and push out those of other writes.
+     */
     ResentWrites with(ReplacedWrite write) {
         return entries.stream().anyMatch(entry -> entry.write.keyHash() == write.keyHash())
                 ? this

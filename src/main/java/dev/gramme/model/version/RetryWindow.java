@@ -22,7 +22,13 @@ public record RetryWindow(
     /** No key needs to remember a write for longer. After this time, its idempotency key may be used again. */
     public static final long DAY_MILLIS = 86_400_000;
 
-    public static final RetryWindow DEFAULT = new RetryWindow(15_000, 5_000, 4_000, 128, 32, 16_384);
+    public static final RetryWindow DEFAULT = new RetryWindow(
+            /* strongMillis= */ 15_000,
+            /* freshMillis= */ 5_000,
+            /* skewMillis= */ 4_000,
+            /* strongRequests= */ 128,
+            /* replacedWrites= */ 32,
+            /* documentChanges= */ 16_384);
 
     /** @throws IllegalArgumentException if a strong key could forget a write that is still fresh */
     public RetryWindow {

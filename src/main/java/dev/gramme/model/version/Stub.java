@@ -68,7 +68,7 @@ public final class Stub {
         append(type, whole.contentType().hashCode());
         whole.metadata().forEach((name, text) -> append(type, name.hashCode(), text.hashCode()));
         Content stub = new Content(
-                false,
+                /* tombstone= */ false,
                 Bytes.EMPTY,
                 type.toString(),
                 Collections.emptySortedMap(),

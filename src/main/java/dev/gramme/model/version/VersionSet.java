@@ -225,7 +225,8 @@ public record VersionSet(
         if (changes.isEmpty()) {
             return this;
         }
-        ResentWrites more = ResentWrites.of(changes.stream().map(change -> new ResentWrites.Entry(change, false)));
+        ResentWrites more = ResentWrites.of(
+                changes.stream().map(change -> new ResentWrites.Entry(change, /* isReplaced= */ false)));
         return withReplaced(replaced.union(ReplacedWrites.NONE.withResent(more).coveredBy(context)));
     }
 
@@ -234,7 +235,11 @@ public record VersionSet(
         return register != null ? this : withReplaced(replaced.newest(window.replacedWrites()));
     }
 
-    /** Whether readers may see other values than in {@code other}. Resent changes affect how documents merge. */
+    /**
+     * Whether readers may see other values than in {@code other}, so that indexes and change streams must be told.
+     * Equal siblings may read differently if they are documents: their merge counts a change once if it is known to
+     * have been resent.
+     */
     public boolean mayReadDifferentlyFrom(VersionSet other) {
         return !siblings.equals(other.siblings)
                 || (siblings.size() > 1
@@ -303,7 +308,8 @@ public record VersionSet(
      * happens only if one of the versions was damaged.
      */
     public boolean contradicts(VersionSet other) {
-        // States of a strong key from different ballots may differ under one dot without any damage.
+        // States of a strong key from different ballots may differ under one dot without any damage. The higher ballot
+        // wins their merge, and comparing them would raise a false alarm.
         if (!Register.of(this).accepted().equals(Register.of(other).accepted())) {
             return false;
         }
@@ -423,6 +429,9 @@ public record VersionSet(
      * Returns a state with only the siblings that {@code dots} accepts, as if this node had never received the others.
      * The context ends below the dots of the removed siblings, so it does not claim that they were replaced. A sibling
      * that comes after a removed one of the same actor is removed too, because no context can tell the two apart.
+     *
+     * <p>A node that has missed a purge gives up its data, which may have deleted values. It keeps only the versions
+     * that it has created since its start, and this picks them out.
      *
      * @return {@link #EMPTY} if no sibling is left, or if the owners of a strong key have agreed on the state
      */

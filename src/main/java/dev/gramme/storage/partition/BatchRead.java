@@ -67,7 +67,7 @@ final class BatchRead implements SearchedPartition {
         // An item's time to live is an attribute within its value, so here visible states must be read too.
         PackedMap names = withSortKey ? memtable.rowKeysByName() : memtable.keysByName();
         return lazily(
-                names.entries(firstName, false, PackedMap.WHOLE),
+                names.entries(firstName, /* backwards= */ false, PackedMap.WHOLE),
                 name -> inMemtable(RecentStates.rowKeyIn(name.value())));
     }
 

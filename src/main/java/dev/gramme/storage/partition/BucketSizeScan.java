@@ -61,7 +61,7 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
 
     @Override
     public BucketPage with(@Nullable Snapshot file) {
-        // This runs again if reading the file has failed.
+        // This runs again if reading the file has failed, and that attempt must not use up the budget for samples.
         bytesRead = 0;
         SortedMap<String, BucketPage.BucketSize> stored = new TreeMap<>();
         recent.keySet().forEach(bucket -> stored.put(bucket, new BucketPage.BucketSize(bucket, 0, 0)));
@@ -102,6 +102,7 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
         }
         Samples written = new Samples();
         Samples replaced = new Samples();
+        // The first sample is taken even beyond the budget. Without one, a new bucket would be reported as empty.
         for (int i = 0; i < newest.samples.size() && (i == 0 || bytesRead < SAMPLED_BYTES); i++) {
             MemtableEntry entry = newest.entries.get(i);
             written.add(entry.visibility(), entry.bytes().length);

@@ -116,6 +116,8 @@ final class IncomingFile implements FileTransferStore.Incoming {
     }
 
     private void install(FileRewrite complete, Conditions decided) throws IOException {
+        // The received states bypass the log. If the log still had an earlier drop of the partition, its replay after a
+        // crash would delete them.
         if (!states.fileTransfers().clearLog(partition, decided.generation)) {
             throw new IOException("it needs a checkpoint, which could not finish");
         }
@@ -140,9 +142,13 @@ final class IncomingFile implements FileTransferStore.Incoming {
             if (states.hidesFile(partition) || !conditions().equals(decided)) {
                 throw new IOException("the partition was dropped or purged meanwhile");
             }
+            // The disk is full, or the node is overloaded or broken. The log refuses states then, and these, which
+            // bypass it, must be refused too.
             if (!states.isWritable()) {
                 throw new IOException("the node takes no writes now");
             }
+            // The catch-ups or clients may have used up the room since the last piece. Failing deletes the received
+            // file.
             requireRoom(/* bytes= */ 0);
             files.writer().install(partition, path, fileVersion);
         }

@@ -28,6 +28,7 @@ final class LeafPageBuilder implements PartitionScan.PageBuilder<Message.Leaf> {
         this.maxEntries = maxEntries;
     }
 
+    /** Reads only digests, and skips the SSTables whose first token lies behind this leaf. */
     @Override
     public EntryCursor entriesOf(Snapshot file, byte[] firstRowKey) {
         return file.digests(firstRowKey, token -> endsBefore(Key.positionBefore(token)));
@@ -45,6 +46,7 @@ final class LeafPageBuilder implements PartitionScan.PageBuilder<Message.Leaf> {
 
     @Override
     public void add(Key key, MemtableEntry entry) {
+        // The key was purged, and the file does not know that yet. It is not in the leaf's hash, so it is not listed.
         if (!entry.isRemoval()) {
             entries.add(new KeyDigest(key, entry.digest()));
         }

@@ -55,7 +55,8 @@ public final class MemtableFlusher {
             flushedFences.set(partition, fence.value());
             checkpointedFences.set(partition, fence.value());
         });
-        // Loads the classes now. Later, without a free file descriptor, the JVM could not open their jar.
+        // A dry run with a log that takes nothing, only to load the classes. A file is often unavailable for lack of
+        // file descriptors, and then the JVM could not open their jar.
         repeat(0, (logEntry, done) -> false);
     }
 
@@ -239,7 +240,8 @@ public final class MemtableFlusher {
             Layer layer = memtables[partition].top();
             PurgeFence flushed = PurgeFence.of(flushedFences.get(partition));
             boolean mayBeUndone = layer.hidesFile() && !layer.isReady();
-            // The fence of a drop that may still be undone must not reach the checkpoint file.
+            // A quarantine raises the fence, because the partition has missed a purge. If a crash undid the quarantine
+            // but kept that fence, the outdated values would be back, and would pass for current.
             PurgeFence fence = mayBeUndone ? flushed : PurgeFence.max(flushed, layer.purgedFence());
             if (!fence.isNone()) {
                 fences.put(partition, fence);

@@ -66,6 +66,7 @@ final class OutgoingFile implements FileTransferStore.Outgoing {
      */
     private void requireRoomForFlush() throws IOException {
         StorageContext context = files.context();
+        // The log leaves its floor free for small files such as the ring's. The flush stays twice as far away.
         long room = context.disk().usableBytes(context.directory().root())
                 - 2 * context.settings().logFloorBytes();
         // An empty memtable needs no flush, and passes however full the disk is.
@@ -84,6 +85,7 @@ final class OutgoingFile implements FileTransferStore.Outgoing {
         if (file == null) {
             throw new IllegalStateException("the partition is being dropped or purged");
         }
+        // Only SSTables are sent, so the receiver would lack all that is still in the old B-tree.
         if (file.shape().isOld()) {
             throw new IllegalStateException("its file is from an earlier release, and not converted yet");
         }

@@ -138,7 +138,8 @@ public final class PartitionMemtable {
      */
     synchronized void set(
             Key key, MemtableEntry entry, Layer seen, int revision, Supplier<@Nullable StateHeader> replaced) {
-        // The replaced state is the file's only if no drop is involved and no flush was changing the file.
+        // A flush subtracts the noted state from the file's Merkle leaves, so a wrong note would corrupt them. The
+        // replaced state is surely the file's only if no drop is involved and no flush was changing the file.
         boolean isOfFile = top == seen && !seen.hidesFile() && KnownFiles.isSettled(revision);
         top.states.put(StateKeys.of(key), entry, revision, isOfFile ? replaced : () -> null);
         countBytes();
@@ -199,7 +200,8 @@ public final class PartitionMemtable {
             forgetBelow(drop);
         }
         // Removes refused drops from the top, and moves the writes of later log entries into the layer below. A refused
-        // drop under another drop stays until that one is undone too.
+        // drop under another drop stays until that one is undone too. The last test is only for the null checker: a
+        // refused drop never forgets its lower layer.
         while (top.drop != null && top.drop.stage == Stage.REFUSED && top.drop.below != null) {
             Layer refused = top;
             Layer below = top.drop.below;

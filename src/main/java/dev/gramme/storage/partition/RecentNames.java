@@ -64,8 +64,8 @@ final class RecentNames implements NameSource {
         }
         byte[] rowKey = RecentStates.rowKeyIn(current.value());
         MemtableEntry entry = withStates ? whole(rowKey) : memtable.get(rowKey, MemtableEntry.HEADER_BYTES);
-        // The header can't tell whether the key is listed, for example because a value may have expired. The page will
-        // need the state.
+        // The header can't tell whether the key is listed, for example because a value may have expired, so the page
+        // will need the state. With states, the whole entry was read already.
         if (entry != null && !withStates && entry.visibility() == Visibility.UNCERTAIN) {
             entry = whole(rowKey);
         }

@@ -217,7 +217,8 @@ final class RecentStates {
                     return map(names.entries(PackedMap.WHOLE), name -> {
                         lastNote = name.value();
                         // A name is put only when its key enters the layer, so an old name proves that the key is among
-                        // the frozen ones. Only the sequence number of keysByName was noted.
+                        // the frozen ones, which saves contains() a search. A flush asks that only for keys without a
+                        // sort key, so the other map's sequence number was not noted.
                         isLastNameFrozen = !withSortKey && name.sequenceNumber() <= namesSequenceNumber;
                         lastByName = rowKeyIn(lastNote);
                         return lastByName;

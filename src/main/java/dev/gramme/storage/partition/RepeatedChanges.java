@@ -52,6 +52,8 @@ final class RepeatedChanges {
             CompletableFuture<PersistCallback.Outcome> answer = new CompletableFuture<>();
             boolean isQueued;
             synchronized (memtable) {
+                // Another top layer means that the partition was dropped meanwhile. These states would follow the drop
+                // in the log, and a replay would bring them back.
                 isQueued = memtable.top() == layer && log.test(nextLogEntry(partition, layer, keys), answer::complete);
             }
             isDurable = isQueued && answer.join() == PersistCallback.Outcome.DURABLE;

@@ -107,14 +107,19 @@ final class StateCache {
         return Math.floorMod(key.token().low(), DECODED_SLOTS);
     }
 
-    /** Notes that the key has no state in the file or the memtable. Only {@link #last} remembers that. */
+    /**
+     * Notes that the key has no state in the file or the memtable. Only {@link #last} remembers that. It suffices for
+     * the write that is about to create the key, and evicts nothing.
+     */
     void setAbsent(Key key) {
-        last = new Decoded(key, VersionSet.EMPTY, 0);
+        last = new Decoded(key, VersionSet.EMPTY, /* digest= */ 0);
     }
 
     /** @param entry of {@code state} */
     void put(int partition, Key key, VersionSet state, MemtableEntry entry) {
         boolean fits = putEncoded(partition, key, entry);
+        // A state that is too large for the cache is not kept decoded either, which would bypass the limit. Null still
+        // clears the key's slot, where its previous state may be.
         remember(key, fits ? new Decoded(key, state, entry.digest()) : null);
     }
 

@@ -114,7 +114,10 @@ public final class StateStore implements ReplicaStore {
         return promisedFences;
     }
 
-    /** Like {@link #promisedFences}, but without the promises for purges that remove nothing that a client wrote. */
+    /**
+     * Like {@link #promisedFences}, but without the promises for purges that remove nothing that a client wrote. A
+     * backup from before such a fence is too old to restore. An internal purge does not make it so.
+     */
     public PromisedFences restoreFences() {
         return restoreFences;
     }
@@ -153,7 +156,10 @@ public final class StateStore implements ReplicaStore {
         return caches.of(partition).digestOf(state);
     }
 
-    /** Copies a state from the memtable to the cache, because a checkpoint may take it from there at any moment. */
+    /**
+     * Whether {@link #read} will not wait for the disk during this event. It copies a state from the memtable to the
+     * cache, because a checkpoint could otherwise move it to the file between this call and the read.
+     */
     @Override
     public boolean isInMemory(int partition, Key key) {
         StateCache cache = caches.of(partition);
@@ -348,7 +354,8 @@ public final class StateStore implements ReplicaStore {
     @Override
     public boolean holds(int partition) {
         Layer top = memtables[partition].top();
-        // A received file may appear at any moment, so its partition must not pass for empty.
+        // A received file may appear at any moment. If its partition passed for empty, the node would not drop it when
+        // it loses the partition, or quarantine it after a missed purge.
         return transfers.isInstalling(partition)
                 || !top.states().byToken().isEmpty()
                 || (!top.hidesFile() && files.known().has(partition));

@@ -97,6 +97,8 @@ public final class StateUpdater {
                 return null;
             }
             int replacedBytes = cached.digest() == 0 ? 0 : StateCodec.sizeHint(cached.state());
+            // States of similar size fill the memtable as fast as they make garbage, and so trigger a checkpoint
+            // anyway.
             if (replacedBytes > 2 * entry.size()) {
                 shrunkBytes.add(replacedBytes - entry.size());
             }

@@ -222,7 +222,7 @@ final class BlockSstable implements Sstable {
     BlockSstable copyTo(PartitionFile target, Progress progress) {
         long copyId = target.newSstableId();
         PendingPages copied = new PendingPages(target, mapName(copyId), map -> {});
-        Cursor<byte[], byte[]> all = pages(null, /* backwards= */ false);
+        Cursor<byte[], byte[]> all = pages(/* from= */ null, /* backwards= */ false);
         while (store.checked(all::hasNext)) {
             copied.add(all.next(), all.getValue());
             progress.advance(all.getValue().length);
@@ -267,7 +267,9 @@ final class BlockSstable implements Sstable {
 
     @Override
     public EntryCursor statesWithDigestCheck(byte[] from) {
-        return hasDigestPages() ? new DigestPages(store, this, from).checkedStates() : cursor(from, false);
+        return hasDigestPages()
+                ? new DigestPages(store, this, from).checkedStates()
+                : cursor(from, /* backwards= */ false);
     }
 
     private boolean hasDigestPages() {

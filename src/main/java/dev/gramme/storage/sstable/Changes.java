@@ -39,7 +39,8 @@ public interface Changes {
 
     /**
      * Whether the changes were discarded during the flush, because the partition was dropped, so that the flush may
-     * have seen only some of them.
+     * have seen only some of them. The flush then gives up, because the indexes of its SSTable might not match the
+     * states.
      */
     default boolean isDiscarded() {
         return false;

@@ -108,6 +108,7 @@ public final class Deadlines {
             }
             latest = Math.max(latest, Math.max(content.expiresMillis(), HybridLogicalClock.millis(sibling.time())));
         }
+        // An empty state stands for a key that was purged already.
         return state.siblings().isEmpty() ? null : ofPurge(latest);
     }
 

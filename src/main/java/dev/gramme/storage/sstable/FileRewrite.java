@@ -38,6 +38,8 @@ public final class FileRewrite implements AutoCloseable {
         // An earlier attempt may have left this file, and MVStore would open it and add to it.
         Files.deleteIfExists(path);
         this.newFile = PartitionFile.open(path, StateFile.FileVersion.UNKNOWN, context, PartitionFile.Guard.NONE);
+        // Versions are negative until finish(). If the file later loses its end, it opens at one of these commits, with
+        // only part of the data. The sign then shows that as damage.
         newFile.store().countOnFrom(StoreRewrite.UNFINISHED);
     }
 
@@ -48,7 +50,7 @@ public final class FileRewrite implements AutoCloseable {
     /** Fills the empty new file with the large values and the merged SSTables of a file in the current format. */
     public void merge(Snapshot original, Progress progress) {
         Manifest manifest = original.manifest();
-        original.values().copy(0, manifest.nextValueId(), newFile, progress);
+        original.values().copy(/* firstId= */ 0, manifest.nextValueId(), newFile, progress);
         Merge.write(manifest.sstables(), List.of(), newFile, progress).finish((empty, sstable) -> {
             Invariants.check(
                     empty.sstables().isEmpty(), "only an empty file takes the merged SSTables, so none is lost");
@@ -158,6 +160,8 @@ public final class FileRewrite implements AutoCloseable {
     /** Completes and fsyncs the new file. Returns its version, which is later than {@code original}. */
     public StateFile.FileVersion finish(StateFile.FileVersion original) {
         flush();
+        // The checkpoint file names the original's version and block for a while after the rename. With a lower
+        // version, the new file would look truncated, and without the header, an opening could miss its last commit.
         newFile.store().countOnFrom(original);
         newFile.commit(manifest -> manifest);
         newFile.store().pointHeaderAtLastCommit();

@@ -78,13 +78,16 @@ public final class IntactStates {
     }
 
     /**
-     * Whether the file has readable keys of another partition, before this one or among those passed so far. The walk
+     * Whether the file has readable keys of another partition, before this one or among those passed so far. It was
+     * then renamed or comes from another cluster, and is refused as a quarantined file of this partition. The walk
      * begins at this partition's first token, so the file's first key is looked at separately.
      */
     public boolean hasForeignKeys() {
         try {
             return hasForeignKeys
-                    || (file.cursor(Section.STATES.start(), false).next() instanceof SstableEntry first
+                    || (file.cursor(Section.STATES.start(), /* backwards= */ false)
+                                            .next()
+                                    instanceof SstableEntry first
                             && new Token(first.token(), 0).partition(partitions) != partition);
         } catch (StoreBrokenException unknown) {
             return false;
@@ -96,7 +99,8 @@ public final class IntactStates {
             SstableEntry newest = newest(readable);
             MemtableEntry state = newest.isRemoval() ? null : MemtableEntry.of(file.state(newest));
             boolean belongsHere = StateKeys.key(newest.name()).token().partition(partitions) == partition;
-            // A state that was altered in memory, before it was written, has a valid checksum.
+            // A state that was altered in memory, before it was written, has a valid checksum. Only its digest reveals
+            // that.
             boolean isAltered = state != null && state.digest() != newest.digest();
             hasDamagedStates |= isAltered;
             hasForeignKeys |= !belongsHere;

@@ -107,7 +107,10 @@ final class LargeValues {
         map.remove(key(id));
     }
 
-    /** Removes the values that an interrupted flush has left. Their ids have no gaps. */
+    /**
+     * Removes the values that an interrupted flush has left. Their ids have no gaps. They are not valid, because the
+     * manifest does not count them, and would only take space.
+     */
     void removeFrom(long firstId) {
         long id = firstId;
         while (map.remove(key(id)) != null) {

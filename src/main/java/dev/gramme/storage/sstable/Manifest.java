@@ -39,14 +39,14 @@ record Manifest(List<BlockSstable> sstables, long liveWeight, long nextValueId, 
             if (hasSstables || (store.commits() > 0 && !OldLeaves.areIn(store))) {
                 throw new IllegalStateException("its manifest is missing");
             }
-            return new Manifest(List.of(), 0, 0, 0);
+            return new Manifest(List.of(), /* liveWeight= */ 0, /* nextValueId= */ 0, /* valueBytes= */ 0);
         }
         ByteReader in = new ByteReader(Bytes.of(bytes));
         if (in.u8("a format") != FORMAT || in.varint("a commit") != store.commits()) {
             throw new IllegalStateException("its manifest belongs to another version");
         }
         return new Manifest(
-                in.list("runs", 1, () -> new BlockSstable(store, in.varint("a run"), filters)),
+                in.list("runs", /* leastBytesEach= */ 1, () -> new BlockSstable(store, in.varint("a run"), filters)),
                 in.int64("a weight"),
                 in.varint("an id"),
                 in.varint("a size"));

@@ -45,6 +45,8 @@ final class Merge {
             MergingCursor entries = new MergingCursor(cursors, /* backwards= */ false);
             for (SstableEntry entry = entries.next(); entry != null; entry = entries.next()) {
                 if (!entry.isRemoval() || mayHide(entry, older)) {
+                    // With the entry's block, the writer can reuse a block that comes out unchanged, without
+                    // compressing it.
                     output.add(entry, BlockSstable.currentBlock(cursors.get(entries.source())));
                 }
                 progress.advance(entry.bytes());

@@ -68,7 +68,10 @@ final class MergingCursor implements EntryCursor {
         return head.entry;
     }
 
-    /** The position of the source whose entry was returned last: the newest of those that had its key. */
+    /**
+     * The position of the source whose entry was returned last: the newest of those that had its key. A merge finds the
+     * entry's block by it, and a salvage the newer SSTables that may hide the entry.
+     */
     int source() {
         return taken.nextSetBit(0);
     }

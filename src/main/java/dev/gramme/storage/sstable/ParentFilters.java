@@ -40,7 +40,7 @@ final class ParentFilters {
      */
     ParentFilters(byte @Nullable [] list, FilterCache cache, UnaryOperator<byte[]> pages) {
         ByteReader in = list == null ? null : new ByteReader(Bytes.of(list));
-        this.starts = in == null ? List.of() : in.list("filters", 1, () -> in.bytes("a parent"));
+        this.starts = in == null ? List.of() : in.list("filters", /* leastBytesEach= */ 1, () -> in.bytes("a parent"));
         this.cache = cache;
         this.handles = new AtomicLongArray(starts.size());
         this.pages = pages;
@@ -78,7 +78,8 @@ final class ParentFilters {
         /** @param key of the next entry in {@link Section#RECORDS} */
         void add(byte[] key) {
             int shared = Arrays.mismatch(lastParent, key);
-            // This is another record of the same parent, which the filter has already.
+            // This is another record of the same parent, which the filter has already. For the very first record, both
+            // numbers are 0.
             if (shared > 0 && shared == lastParent.length) {
                 return;
             }

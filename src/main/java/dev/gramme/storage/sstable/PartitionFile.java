@@ -87,7 +87,13 @@ public final class PartitionFile {
     /** Opens the file for writing at {@code version}, or at its newest version if it doesn't have that one. */
     public static PartitionFile open(Path path, StateFile.FileVersion version, StorageContext context, Guard guard) {
         StateFile store = StateFile.open(
-                path, context.disk().storeName(path), version, 0, PAGE_BYTES, OldTree.STATES, context.buffers());
+                path,
+                context.disk().storeName(path),
+                version,
+                /* cacheMegabytes= */ 0,
+                PAGE_BYTES,
+                OldTree.STATES,
+                context.buffers());
         store.cacheInnerPagesIn(context.innerPages());
         return of(store, context.partitions(), context.filters(), guard);
     }
@@ -268,6 +274,7 @@ public final class PartitionFile {
         Sstable reservedBefore = newestReserved;
         try (Snapshot before = snapshot()) {
             List<BlockSstable> inputs = choice.apply(before.manifest());
+            // A merge of all SSTables drops every removal marker. The old count would make another such merge due.
             if (inputs.size() == before.sstables().size()) {
                 passedRemovals.reset();
             }

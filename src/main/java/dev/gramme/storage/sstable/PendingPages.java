@@ -26,7 +26,7 @@ final class PendingPages {
     private long pendingBytes;
     private long totalBytes;
 
-    /** @param prepare receives the map before each piece */
+    /** @param prepare receives the map before each piece, so that {@link LargeValues} can add its fixed first entry */
     PendingPages(PartitionFile file, String map, Consumer<MVMap<byte[], byte[]>> prepare) {
         this.prepare = prepare;
         this.file = file;

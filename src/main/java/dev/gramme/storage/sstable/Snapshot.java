@@ -193,6 +193,8 @@ public final class Snapshot implements AutoCloseable {
         }
         byte[] rowKey = entry.name();
         SstableEntry whole = find(Section.keyOfState(rowKey), rowKey);
+        // A flush writes the header and the state together, so only damage separates them. The state that was found may
+        // be an older one, and must not be returned.
         if (whole == null || whole.digest() != entry.digest()) {
             throw new BrokenFileException(
                     store.file(), "lacks the state of the key " + StateFormat.fingerprint(rowKey));

@@ -100,6 +100,8 @@ final class SplitState {
         readReferences(in);
         boolean hasExpired = StateCodec.read(in).siblings().stream()
                 .allMatch(sibling -> sibling.content().expiresMillis() <= wallMillis);
+        // The stored form has stubs for all values that will ever expire, so it would hide one that is still live. It
+        // is missing if it would not have been small.
         return hasExpired && in.remaining() > 0 ? Optional.of(StateCodec.read(in)) : Optional.empty();
     }
 
@@ -109,7 +111,7 @@ final class SplitState {
 
     private static Map<Integer, LargeValues.Reference> readReferences(ByteReader in) {
         Map<Integer, LargeValues.Reference> references = new TreeMap<>();
-        int parts = in.items("parts", 1);
+        int parts = in.items("parts", /* leastBytesEach= */ 1);
         for (int part = 0; part < parts; part++) {
             if (in.flag("a large part")) {
                 references.put(part, LargeValues.Reference.read(in));

@@ -53,7 +53,10 @@ public sealed interface Sstable permits BlockSstable, OldTree {
         return cursor(from, /* backwards= */ false);
     }
 
-    /** As {@link #cursor} upwards in {@code STATES}, but fails where {@link #digests} would differ. */
+    /**
+     * As {@link #cursor} upwards in {@code STATES}, but fails where {@link #digests} would differ. The scrub uses it,
+     * because anti-entropy and backups trust those digests without reading the states.
+     */
     default EntryCursor statesWithDigestCheck(byte[] from) {
         return cursor(from, /* backwards= */ false);
     }

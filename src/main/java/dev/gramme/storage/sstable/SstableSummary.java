@@ -66,6 +66,8 @@ record SstableSummary(
      * @param isBeyond whether a token lies behind the range's end. It is asked only about tokens above {@code first}
      */
     boolean overlaps(long first, LongPredicate isBeyond) {
+        // An SSTable without states has no filter. One that begins before the range overlaps it, and isBeyond must not
+        // be asked: for the scan of one Merkle leaf, it is true on both sides of that leaf.
         return filterStarts.length > 0
                 && Long.compareUnsigned(first, lastToken) <= 0
                 && (Long.compareUnsigned(filterStarts[0], first) <= 0 || !isBeyond.test(filterStarts[0]));

@@ -91,7 +91,7 @@ final class SstableWriter {
 
     /** @param entry its key is above all earlier ones */
     void add(SstableEntry entry) {
-        add(entry, null);
+        add(entry, /* source= */ null);
     }
 
     /**

@@ -48,7 +48,7 @@ public final class Claim {
         int[][] owners = new PlacementRepair(constraints, quota).from(InitialPlacement.of(constraints, quota));
         // The flow lists the owners of each partition by id. Balancing changes as little as it can, so mix them first.
         constraints.shuffle(owners);
-        return ring(1, replicas, byId, constraints, owners);
+        return ring(/* version= */ 1, replicas, byId, constraints, owners);
     }
 
     /**

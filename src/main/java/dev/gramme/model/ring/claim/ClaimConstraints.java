@@ -146,7 +146,8 @@ final class ClaimConstraints {
 
     /**
      * Returns the lists of {@code owners} in an order that keeps each remaining owner at its place in {@code current}.
-     * New owners take the places that are left.
+     * New owners take the places that are left. The flow returns them by id, and requests prefer the first owner, which
+     * should not change without need.
      */
     int[][] keepOrderOf(int[][] current, int[][] owners) {
         int[][] ordered = new int[partitions][];

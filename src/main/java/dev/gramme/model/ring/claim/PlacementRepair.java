@@ -86,7 +86,7 @@ final class PlacementRepair {
             fromSource[node] = flow.edge(SOURCE, vertex(node), quota[node], /* edgeCost= */ 0);
             for (int p : inOwnOrder(node)) {
                 int cost = ClaimConstraints.indexIn(desired[p], node) < 0 ? 1 : 0;
-                place[node][p] = flow.edge(vertex(node), cell(p, constraints.zoneOf(node)), 1, cost);
+                place[node][p] = flow.edge(vertex(node), cell(p, constraints.zoneOf(node)), /* capacity= */ 1, cost);
             }
         }
     }
@@ -98,7 +98,8 @@ final class PlacementRepair {
                 int least = constraints.zoneLeast(zone);
                 free -= least;
                 minimum[p][zone] = flow.edge(cell(p, zone), SINK, least, /* edgeCost= */ 0);
-                extra[p][zone] = flow.edge(cell(p, zone), hub(p), constraints.zoneMost(zone) - least, 0);
+                extra[p][zone] =
+                        flow.edge(cell(p, zone), hub(p), constraints.zoneMost(zone) - least, /* edgeCost= */ 0);
             }
             rest[p] = flow.edge(hub(p), SINK, free, /* edgeCost= */ 0);
         }

@@ -54,9 +54,9 @@ final class PreferenceOrder {
         for (int p = 0; p < owners.length; p++) {
             int partition = 2 + constraints.nodes() + p;
             for (int i = 0; i < choices; i++) {
-                choice[p][i] = flow.edge(2 + owners[p][place + i], partition, 1, /* edgeCost= */ 0);
+                choice[p][i] = flow.edge(2 + owners[p][place + i], partition, /* capacity= */ 1, /* edgeCost= */ 0);
             }
-            int chosen = flow.edge(partition, SINK, 1, /* edgeCost= */ 0);
+            int chosen = flow.edge(partition, SINK, /* capacity= */ 1, /* edgeCost= */ 0);
             if (!flow.isFull(fromSource[owners[p][place]])) {
                 flow.push(fromSource[owners[p][place]]);
                 flow.push(choice[p][0]);

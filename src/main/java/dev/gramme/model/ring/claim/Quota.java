@@ -108,6 +108,10 @@ final class Quota {
         return sum;
     }
 
+    /**
+     * Rounds the ideal shares down, and gives the places that are left to the largest remainders. Among equals, one
+     * that holds the place already goes first, so that rounding moves no data.
+     */
     private static void round(int[] takers, double[] ideal, int total, int[] current, int[] into) {
         int left = total;
         for (int taker : takers) {

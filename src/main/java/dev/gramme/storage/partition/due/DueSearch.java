@@ -45,9 +45,12 @@ public final class DueSearch {
                 Deadlines.causeOf(bucket, attribute),
                 wallMillis);
         due.searchFile(partition, Section.ITEM_TIMES.start());
+        // The file has one index for all items, but the memtable keeps those with a sort key in a map of their own.
         for (boolean withSortKey : List.of(false, true)) {
             due.searchMemtable(partition.recentByName(first, withSortKey), state -> Deadlines.ofItem(bucket, state));
         }
+        // None is certain: no state was read from the file, and the index of an old file calls every key due. Only a
+        // read of the item tells whether it has expired.
         List<KeyPage.ListedKey> listed = due.keys().stream()
                 .map(key -> new KeyPage.ListedKey(IndexKeys.name(key), /* certain= */ false))
                 .toList();
@@ -71,6 +74,8 @@ public final class DueSearch {
             VersionSet state = partition.read(rowKey, wallMillis);
             entries.add(new ReplicaStore.Entry(key, state));
             bytes += key.sizeBytes() + StateCodec.sizeHint(state);
+            // The page is full before all due keys were read. The next one must go on from this key, and not from where
+            // the search has ended, or the keys in between would be skipped.
             if (bytes >= maxBytes) {
                 return new ReplicaStore.Candidates(entries, key, partition::keep);
             }

@@ -81,7 +81,8 @@ public final class DueSlices implements EntryCursor {
 
     /**
      * Reads the whole slice, even if the page begins or ends within it, because the earliest deadline that is noted
-     * must hold for all of it. Replaced deadlines become removals.
+     * must hold for all of it. A replaced deadline becomes a removal: the slice of the newer SSTable may be skipped,
+     * and then nothing else would keep the key from being reported as due.
      */
     private void read(int slice) {
         EntryCursor stored = cursor;
@@ -112,6 +113,7 @@ public final class DueSlices implements EntryCursor {
     }
 
     private long tokenOf(byte[] key) {
+        // The first page of a search begins at the bare prefix of the index, which has no token.
         return key.length == index.length ? 0 : ByteBuffer.wrap(key).getLong(index.length);
     }
 

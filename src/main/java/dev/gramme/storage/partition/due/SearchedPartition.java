@@ -32,7 +32,7 @@ public interface SearchedPartition {
 
     /**
      * Puts the states that were read into the loop's cache, as far as they are whole and still current. Only the loop
-     * may call this.
+     * may call this. The purge or the write of a stub that follows then need not wait for the disk.
      */
     void keep();
 }

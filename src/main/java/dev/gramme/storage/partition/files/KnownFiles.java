@@ -130,9 +130,10 @@ public final class KnownFiles {
 
     void opened(int partition, PartitionFile file) {
         FileShape shape = file.shape();
+        // A flush is in progress, and the unchanged shape shows that this was not its last commit: the manifest does
+        // not name the new pieces yet. They would look like garbage and cause a needless rewrite, so keep the earlier
+        // figures.
         if (!isSettled(revision(partition)) && shape.equals(shape(partition))) {
-            // A flush is in progress, and has committed pieces that the manifest does not name yet. They would look
-            // like garbage and cause a needless rewrite, so keep the earlier figures.
             return;
         }
         shapes.set(partition, shape);

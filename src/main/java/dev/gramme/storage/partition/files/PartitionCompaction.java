@@ -113,7 +113,8 @@ public final class PartitionCompaction {
                 .filter(partition -> isTooLarge(partition, limit)
                         || lacksRoomToMerge(known.shape(partition), mergeRoom)
                         // A rebuild also merges SSTables within the new file, which may double that file's size. And it
-                        // frees nothing, so the room for merges limits it too.
+                        // frees nothing, so it must not make the node full: the room for merges is normally half of
+                        // what is left until then.
                         || (needsRebuild(partition)
                                 && known.bytes(partition) <= Math.min(rewriteRoom / 2, 2 * mergeRoom)))
                 .max(Comparator.comparingLong(this::freeableBytes));
@@ -244,7 +245,11 @@ public final class PartitionCompaction {
                 .sum();
     }
 
-    /** Whether the files together have grown beyond the limit. Deletes alone don't cause that. */
+    /**
+     * Whether the files together have grown beyond the limit, so that compactions must stop pausing for clients. Files
+     * are compared with the most that they have held, because deletes alone use no further space, and are no reason to
+     * hurry.
+     */
     public boolean isBehind(SpaceLimit limit) {
         return partitions(any -> true)
                         .mapToDouble(partition -> known.fileBytes(partition)

@@ -27,6 +27,8 @@ public final class PartitionFileRescue {
         synchronized (open.lock(partition)) {
             if (open.get(partition) instanceof PartitionFile file
                     && !file.held().isIntact()) {
+                // The file was deleted or replaced, so the open descriptor is the only way to its data, and must not be
+                // closed. If the path still leads to it, it was truncated.
                 if (!file.held().hasName()) {
                     return true;
                 }

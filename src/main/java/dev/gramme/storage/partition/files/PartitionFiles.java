@@ -127,7 +127,7 @@ public final class PartitionFiles {
     }
 
     /**
-     * Pins the file's last commit. The caller holds the partition's lock.
+     * Pins the file's last commit for the scrub. The caller holds the partition's lock.
      *
      * @return null if there is no file, or if it waits to be restored
      * @throws StoreBrokenException as {@link #query}
@@ -273,8 +273,9 @@ public final class PartitionFiles {
 
     /**
      * Makes way for a new file. One without a valid version is usually left from a crash, and the log has all of it.
-     * But in a damaged partition it may be a missing file that has come back, with data that is nowhere else. So it is
-     * quarantined, unless this process has created it.
+     * But in a damaged partition it may be a missing file that has come back, with data that is nowhere else, so it is
+     * quarantined. If this process has created it, it is only left from a failed first flush, and the memtable has all
+     * of it.
      */
     private void removeUnnamed(int partition, Path path) {
         if (known.isDamaged(partition) && !created.contains(partition)) {
@@ -316,7 +317,11 @@ public final class PartitionFiles {
         known.committed(partition, found);
     }
 
-    /** Handles a file that opens at an older version than the valid one, as {@link OlderVersion} decides. */
+    /**
+     * Handles a file that opens at an older version than the valid one. {@link OlderVersion} has it quarantined if the
+     * lost commit is only corrupt, because new writes would overwrite its data, or if the older version could spread
+     * deleted values whose tombstones were purged since. Otherwise the node goes on with it.
+     */
     private void lostEnd(int partition, Path path, PartitionFile file, StateFile.FileVersion validVersion) {
         OlderVersion older;
         boolean isUsable;

@@ -125,7 +125,7 @@ public final class PartitionQuarantine {
             if (!isStarted && file != null && takesLong(partition)) {
                 // The replay of the log has found damage in a large file. A salvage in the background would make the
                 // file unavailable, but the deltas in the log still need the states in it. So the salvage waits for
-                // start().
+                // start(). A file that could not even be opened has no states to offer, and is salvaged at once.
                 known.recordLoss(partition, () -> deferred.putIfAbsent(partition, broken));
             } else {
                 replace(partition, String.valueOf(broken.getMessage()), /* skipsUnreadable= */ false);
@@ -138,6 +138,7 @@ public final class PartitionQuarantine {
     /** See {@link dev.gramme.protocol.replica.UnreadableFiles#setAside}. */
     boolean replaceUnreadable(int partition) {
         Path path = context.partitionFile(partition);
+        // If this file can't be read either, the whole disk is out. That may pass, and is no reason to give data up.
         String otherFile = context.disk().storeName(context.directory().identityFile());
         synchronized (open.lock(partition)) {
             if (!known.has(partition) || !context.unavailableFiles().hasBadSector(path, otherFile)) {

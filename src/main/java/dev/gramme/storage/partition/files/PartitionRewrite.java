@@ -28,7 +28,7 @@ final class PartitionRewrite {
      * @param overheadBytes by how much the rewrite exceeded the estimate of its size. No further rewrite frees that
      */
     record Result(StateFile.@Nullable FileVersion compactVersion, long overheadBytes) {
-        static final Result NONE = new Result(null, 0);
+        static final Result NONE = new Result(/* compactVersion= */ null, /* overheadBytes= */ 0);
     }
 
     private final PartitionFiles files;
@@ -63,6 +63,7 @@ final class PartitionRewrite {
             this.running = new RunningRewrite(file, path);
             this.source = new RewriteSource(file);
         }
+        // A plain rewrite copies only SSTables, and would lose the states in an old B-tree.
         this.rebuilds = rebuilds || source.snapshot().isOld();
     }
 
@@ -96,6 +97,8 @@ final class PartitionRewrite {
 
     /** Returns whether the round is the last one. */
     private boolean beginRound() {
+        // The file was closed meanwhile, perhaps to be deleted or replaced. The rewrite would miss the later flushes,
+        // or bring a dropped partition back.
         if (open.get(partition) != file) {
             throw file.closed();
         }

@@ -86,6 +86,8 @@ public final class PartitionWriter {
             change.run();
             stored = true;
         } catch (RuntimeException failure) {
+            // The listener makes the node refuse all further writes. A full disk is no reason for that: it has lost
+            // nothing, and the change is repeated when there is room.
             if (StoreFailure.of(failure) == StoreFailure.UNWRITABLE && !Disk.isFull(failure)) {
                 onFailedWrite.accept(context.partitionFile(partition) + " could not be written: " + failure);
             }

@@ -20,6 +20,7 @@ public final class RunningRewrite {
      */
     private static final double THROTTLE_PER_SLOW_ROUND = 0.25;
 
+    /** By then writers are held back as far as possible, so waiting for a small round could take for ever. */
     private static final int MAX_SLOW_ROUNDS = 6;
 
     private final PartitionFile original;

@@ -84,6 +84,8 @@ final class SalvageQueue {
                     partition,
                     failure.toString());
         } finally {
+            // A later file of the partition may have been found damaged meanwhile. Its entry must stay, or that file
+            // could be opened during its salvage.
             damaged.computeIfPresent(partition, (same, last) -> last == version ? null : last);
         }
     }

@@ -7,12 +7,14 @@ import dev.gramme.storage.file.StoreRewrite;
  * and deleted data. Both conditions must hold.
  *
  * @param times the file must be more than this many times as large as its live data
- * @param minFreedBytes the least that the rewrite must free
+ * @param minFreedBytes the least that the rewrite must free. While clients write, small files would otherwise be
+ *     rewritten all the time
  */
 public record SpaceLimit(double times, long minFreedBytes) {
     /** For a file after deletes, whose space later writes are unlikely to reuse. */
-    public static final SpaceLimit TIGHT = new SpaceLimit(1.25, 0);
+    public static final SpaceLimit TIGHT = new SpaceLimit(/* times= */ 1.25, /* minFreedBytes= */ 0);
 
+    /** Returns the lower of each threshold. On a disk that runs short, rewrites that free little are worth it too. */
     public SpaceLimit orStricter(SpaceLimit other) {
         return new SpaceLimit(Math.min(times, other.times), Math.min(minFreedBytes, other.minFreedBytes));
     }

@@ -25,14 +25,17 @@ public enum Direction {
         return this == FORWARDS ? order < 0 : order > 0;
     }
 
+    /** The position at which a walk is about to reach this name. */
     byte[] before(byte[] name) {
         return this == FORWARDS ? name : above(name);
     }
 
+    /** The position at which a walk has just passed this name, and no other. */
     byte[] after(byte[] name) {
         return this == FORWARDS ? above(name) : name;
     }
 
+    /** Appends a zero, which gives the lowest possible name above this one, and so the position just above it. */
     private static byte[] above(byte[] name) {
         return Arrays.copyOf(name, name.length + 1);
     }

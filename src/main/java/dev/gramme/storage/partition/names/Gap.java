@@ -11,7 +11,8 @@ import java.util.List;
  *
  * @param from the lower {@linkplain Direction position}
  * @param to the higher position
- * @param sinceMillis the time by which all values in the gap had expired; 0 if it has only tombstones
+ * @param sinceMillis the time by which all values in the gap had expired; 0 if it has only tombstones. If the clock
+ *     is set back before it, a value is live again, and listings must no longer skip the gap
  */
 @SuppressWarnings("ArrayRecordComponent")
 record Gap(Scope scope, byte[] from, byte[] to, long sinceMillis) {

@@ -98,11 +98,12 @@ public final class Gaps {
     }
 
     private @Nullable Use at(Gap.Scope scope, byte[] position) {
-        return highestTouching(new Gap(scope, position, position, 0));
+        return highestTouching(new Gap(scope, position, position, /* sinceMillis= */ 0));
     }
 
     private @Nullable Use highestTouching(Gap gap) {
-        Map.Entry<Gap, Use> below = byPosition.floorEntry(new Gap(gap.scope(), gap.to(), gap.to(), 0));
+        Map.Entry<Gap, Use> below =
+                byPosition.floorEntry(new Gap(gap.scope(), gap.to(), gap.to(), /* sinceMillis= */ 0));
         return below != null && below.getKey().touches(gap) ? below.getValue() : null;
     }
 

@@ -87,6 +87,7 @@ public final class KeyPageScan {
         FullName last = null;
         while (true) {
             boolean isFull = listed.size() >= request.maxKeys || bytes >= maxBytes;
+            // A full page only looks whether any name follows. A jump would make each source seek for nothing.
             position = isFull ? position : gaps.skip(position);
             byte[] next = nextName();
             FullName name = next != null && IndexKeys.startsWith(next, prefix) ? IndexKeys.name(next) : null;
@@ -153,6 +154,8 @@ public final class KeyPageScan {
             return;
         }
         gaps.listed(encoded);
+        // Unless all siblings are live values, only a quorum read can tell whether the key is there. The index of keys
+        // has no digests, so only records are listed with one.
         listed.add(new KeyPage.ListedKey(
                 name,
                 visibility == Visibility.VISIBLE,

@@ -19,7 +19,10 @@ public interface NameSource {
     /** Returns the first name from this position on; null if there is none. It may leave out hidden names. */
     byte @Nullable [] next(byte[] position);
 
-    /** Returns the entry of a name, even one that {@link #next} has left out; null if this source has none. */
+    /**
+     * Returns the entry of a name; null if this source has none. It also finds a tombstone that {@link #next} has left
+     * out, because an older source may offer the same name, whose deleted value would otherwise be listed.
+     */
     @Nullable
     Stored get(byte[] name);
 

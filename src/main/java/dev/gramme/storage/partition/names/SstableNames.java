@@ -68,6 +68,7 @@ final class SstableNames implements NameSource {
         boolean isAtStart =
                 entries == null && direction == Direction.FORWARDS && Arrays.equals(position, prefix.lowestName);
         SstableEntry entry = seek(position);
+        // An SSTable remembers only a few empty prefixes. If it lacks the whole section, a search reads nothing anyway.
         if (isAtStart && sstable.has(section) && (entry == null || !IndexKeys.startsWith(entry.key(), prefix.key))) {
             // The walk began at the prefix's lowest name, and found none with it. Later pages can skip this SSTable.
             sstable.noteEmpty(prefix.key);
@@ -93,7 +94,8 @@ final class SstableNames implements NameSource {
         }
         if (section == Section.RECORDS) {
             return new Stored(entry.visibility(), entry.digest(), () -> {
-                // An entry from an earlier release does not tell the size of a large state.
+                // An entry from an earlier release does not tell the size of a large state. It counts as huge, so a
+                // page that may read only small states gives up.
                 request.checkStateBytes(entry.kind() == SstableEntry.Kind.OLD ? Integer.MAX_VALUE : entry.stateBytes());
                 return file.state(entry);
             });
