@@ -63,6 +63,11 @@ final class ByPath<T> {
         return fields.subMap(path, endOf(path)).values();
     }
 
+    /**
+     * Whether anything is live at the path or within it. The editor asks this after each field that it removes from an
+     * object. Paths that were found dead are skipped from then on, or removing thousands of fields would take quadratic
+     * time.
+     */
     boolean hasLiveWithin(String path) {
         if (maybeLive == null) {
             maybeLive = new TreeSet<>(fields.keySet());
@@ -81,6 +86,7 @@ final class ByPath<T> {
         return all;
     }
 
+    /** Returns the first string that sorts behind the path and all paths within it. */
     private static String endOf(String path) {
         return path + (char) (Leaf.SEPARATOR + 1);
     }

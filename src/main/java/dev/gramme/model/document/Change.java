@@ -30,7 +30,8 @@ public final class Change {
     public static final Change RENEWAL = new Change(List.of());
 
     /** Removes what the client has read, and so has the flag {@code isReadModifyWrite}. */
-    public static final Change DELETE = new Change(List.of(new Operation.Write("", List.of(), true)));
+    public static final Change DELETE =
+            new Change(List.of(new Operation.Write("", List.of(), /* isReadModifyWrite= */ true)));
 
     private final List<Operation> operations;
     private final List<FieldCondition> conditions;
@@ -200,7 +201,7 @@ public final class Change {
     }
 
     public Action.Patch asPatch(SortedMap<String, String> metadata, Bytes idempotencyKey) {
-        return new Action.Patch(ChangeCodec.encode(this), metadata, idempotencyKey, 0);
+        return new Action.Patch(ChangeCodec.encode(this), metadata, idempotencyKey, /* expiresMillis= */ 0);
     }
 
     /**

@@ -104,7 +104,8 @@ final class ChangeCodec {
         String path = in.text("path");
         return switch (kind) {
             case WRITE, WRITE_BACK ->
-                new Operation.Write(path, in.list("leaves", 3, () -> readLeaf(in)), kind == WRITE_BACK);
+                new Operation.Write(
+                        path, in.list("leaves", /* leastBytesEach= */ 3, () -> readLeaf(in)), kind == WRITE_BACK);
             case MAKE_OBJECT -> new Operation.MakeObject(path);
             case INCREMENT -> new Operation.Increment(path, readNumber(in));
             case ADD -> new Operation.Add(path, readTexts(in));

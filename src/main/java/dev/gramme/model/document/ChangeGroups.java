@@ -69,7 +69,8 @@ final class ChangeGroups extends AbstractList<Group> implements RandomAccess {
     /** Returns the list with a further group at its end. */
     ChangeGroups plus(Group group) {
         int changes = starts[size] + group.size();
-        // If the next place is taken, another list has extended this one.
+        // If the next place is taken, another list has extended this one, as when a change was applied and then refused
+        // for its size. Writing there would alter that list, so this one gets arrays of its own.
         boolean hasRoom = size < groups.length && groups[size] == null && changes <= keyHashes.length;
         ChangeGroups longer = hasRoom
                 ? new ChangeGroups(groups, starts, keyHashes, size + 1)
@@ -79,6 +80,7 @@ final class ChangeGroups extends AbstractList<Group> implements RandomAccess {
                         Arrays.copyOf(keyHashes, withRoom(changes)),
                         size + 1);
         if (!hasRoom) {
+            // The copy may include the other list's groups. Their places would look taken, and cause further copies.
             Arrays.fill(longer.groups, size, longer.groups.length, null);
         }
         longer.groups[size] = group;
@@ -91,7 +93,10 @@ final class ChangeGroups extends AbstractList<Group> implements RandomAccess {
         return needed + needed / 8;
     }
 
-    /** Whether this list begins with the very groups of the other. */
+    /**
+     * Whether this list begins with the very groups of the other. Lists that share an array differ only in their
+     * length, so they need no comparison.
+     */
     @SuppressWarnings("ReferenceEquality")
     boolean startsWith(ChangeGroups other) {
         boolean isSame = size >= other.size;
@@ -112,6 +117,7 @@ final class ChangeGroups extends AbstractList<Group> implements RandomAccess {
             return null;
         }
         int found = Arrays.binarySearch(starts, 0, size, change);
+        // Unless the change is the first of its group, the search returns -(the index of the next group) - 1.
         Group group = groups[found < 0 ? -found - 2 : found];
         int index = 0;
         while (group.keyHashes()[index] != keyHash) {

@@ -53,7 +53,10 @@ final class ChangeParser {
             switch (name) {
                 case "if" -> json.forEachPath(name, path -> FieldCondition.read(path, json, conditions));
                 case "set" ->
-                    json.forEachPath(name, path -> operations.add(new Operation.Write(path, json.leaves(path), false)));
+                    json.forEachPath(
+                            name,
+                            path -> operations.add(
+                                    new Operation.Write(path, json.leaves(path), /* isReadModifyWrite= */ false)));
                 case "remove" -> json.texts().forEach(pointer -> operations.add(removal(Leaf.path(pointer))));
                 case "increment" ->
                     json.forEachPath(name, path -> operations.add(new Operation.Increment(path, amount(json, path))));
@@ -114,7 +117,8 @@ final class ChangeParser {
         } else {
             // By RFC 7396, null removes a field, but a patch that is null as a whole makes the document null.
             boolean isRemoval = patch.token() == JsonToken.VALUE_NULL && !path.isEmpty();
-            operations.add(new Operation.Write(path, isRemoval ? List.of() : patch.leaves(path), false));
+            operations.add(new Operation.Write(
+                    path, isRemoval ? List.of() : patch.leaves(path), /* isReadModifyWrite= */ false));
         }
     }
 }

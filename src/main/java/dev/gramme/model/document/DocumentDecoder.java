@@ -36,7 +36,11 @@ final class DocumentDecoder {
         return in.bytes("JSON");
     }
 
-    /** Whether the hash of an idempotency key occurs in the bytes, which is far cheaper to find out than decoding. */
+    /**
+     * Whether the hash of an idempotency key occurs anywhere in the bytes, which is far cheaper to find out than
+     * decoding. If it does not, the change is no retry that the log knows. A match may be chance, so the caller then
+     * decodes the document.
+     */
     static boolean mayRemember(Bytes bytes, long keyHash) {
         long window = 0;
         for (byte next : bytes.array()) {
@@ -60,28 +64,29 @@ final class DocumentDecoder {
         String json = in.text("JSON");
         CausalContext context = ContextCodec.readRanges(in, ContextCodec.readContext(in));
         CausalContext forgotten = ContextCodec.readContext(in);
-        actors = new long[in.items("actors", 8)];
+        actors = new long[in.items("actors", /* leastBytesEach= */ 8)];
         for (int i = 0; i < actors.length; i++) {
             actors[i] = in.int64("an actor");
         }
-        for (int left = in.items("changes", 3); left > 0; left--) {
+        for (int left = in.items("changes", /* leastBytesEach= */ 3); left > 0; left--) {
             long stamped = readTime();
             stamps.add(new Stamp(readDot(), stamped));
         }
         List<Part> parts = readParts(json);
-        List<Tally> tallies = in.list("tallies", 10, this::readTally);
+        List<Tally> tallies = in.list("tallies", /* leastBytesEach= */ 10, this::readTally);
         RecentChanges log = readLog(forgotten);
         in.end("a document");
         return new Document(context, parts, tallies, log);
     }
 
     private RecentChanges readLog(CausalContext forgotten) {
-        int count = in.items("groups of changes", 16);
+        int count = in.items("groups of changes", /* leastBytesEach= */ 16);
         List<RecentChanges.Group> groups = new ArrayList<>(count);
         long droppedTime = 0;
         for (int i = 0; i < count; i++) {
             RecentChanges.Group group = readGroup();
             if (isMarker(group, forgotten)) {
+                // An older version takes markers for changes, so its merge may have kept one from each sibling.
                 droppedTime = Math.max(droppedTime, group.time());
             } else {
                 groups.add(group);
@@ -90,7 +95,11 @@ final class DocumentDecoder {
         return new RecentChanges(ChangeGroups.of(groups), forgotten, droppedTime);
     }
 
-    /** Whether the group is no real change, but the marker whose time is {@link RecentChanges#droppedTime}. */
+    /**
+     * Whether the group is no real change, but the marker whose time is {@link RecentChanges#droppedTime}. The format
+     * has no field for that time, because older versions must still read it. A forgotten uninformed write has no keys
+     * either, but must stay in the log, or {@link LateSettlement} would not find it.
+     */
     private static boolean isMarker(RecentChanges.Group group, CausalContext forgotten) {
         return group.size() == 1
                 && group.counters()[0] == 1
@@ -124,6 +133,7 @@ final class DocumentDecoder {
         return checked(before, before + in.varint("a dot's counter"));
     }
 
+    /** Counters must rise, because they are searched by bisection. Only damaged bytes or an overflow break that. */
     private long checked(long before, long counter) {
         if (counter <= before) {
             throw in.malformed("the counter " + counter + " after " + before);
@@ -132,7 +142,7 @@ final class DocumentDecoder {
     }
 
     private List<Part> readParts(String json) {
-        int size = in.items("parts", 3);
+        int size = in.items("parts", /* leastBytesEach= */ 3);
         List<Part> parts = new ArrayList<>(size);
         String path = null;
         for (int i = 0; i < size; i++) {
@@ -159,7 +169,7 @@ final class DocumentDecoder {
      *     Otherwise all saw it under {@code written}
      */
     private List<Removal> readRemovals(Dot written, boolean isOtherwise) {
-        List<Removal> removals = in.list("removals", 1, () -> new Removal(readStamp(), written));
+        List<Removal> removals = in.list("removals", /* leastBytesEach= */ 1, () -> new Removal(readStamp(), written));
         if (isOtherwise) {
             removals.replaceAll(removal -> new Removal(removal.by(), readDot()));
         }
@@ -185,7 +195,8 @@ final class DocumentDecoder {
         Tally.Point total = readPoint();
         long forgotten = in.varint("the counter of a forgotten increment");
         Increments recent = readIncrements();
-        List<Tally.Reset> resets = in.list("takings", 5, () -> new Tally.Reset(readPoint(), readDot()));
+        List<Tally.Reset> resets =
+                in.list("takings", /* leastBytesEach= */ 5, () -> new Tally.Reset(readPoint(), readDot()));
         return new Tally(path, actor, since, total, recent, forgotten, resets, readIncrements());
     }
 
@@ -196,7 +207,7 @@ final class DocumentDecoder {
 
     /** Each counter is a difference to the one before, whose lowest bit says whether a new amount follows. */
     private Increments readIncrements() {
-        int size = in.items("increments", 1);
+        int size = in.items("increments", /* leastBytesEach= */ 1);
         long[] counters = new long[size];
         BigDecimal[] amounts = new BigDecimal[size];
         long counter = 0;
@@ -214,7 +225,7 @@ final class DocumentDecoder {
     private RecentChanges.Group readGroup() {
         long changed = readTime();
         long actor = readActor();
-        int size = in.items("changes of a group", 11);
+        int size = in.items("changes of a group", /* leastBytesEach= */ 11);
         if (size == 0) {
             throw in.malformed("a group without changes");
         }

@@ -160,6 +160,8 @@ final class DocumentEditor {
     /** An object is stored only as its fields, and would vanish with the last one. So write an empty object instead. */
     private void keepParent(String path) {
         String parent = path.substring(0, Math.max(0, path.lastIndexOf(Leaf.SEPARATOR)));
+        // The document itself stays through Leaf.ROOT. And if the parent had no fields before, the client has removed a
+        // field that was missing, which must not create its parent.
         if (!parent.isEmpty()
                 && before.hasFieldsWithin(parent)
                 && !parts.hasLiveWithin(parent)

@@ -120,6 +120,8 @@ final class DocumentEncoder {
         ContextCodec.writeRanges(out, document.context());
         ContextCodec.writeContext(out, document.changes().forgotten().vector());
         RecentChanges log = document.changes();
+        // The earlier bytes of the log can be copied only if it has merely grown. After a merge has inserted groups, or
+        // old ones were dropped, they would describe another log, so all groups are encoded again.
         Encoded continued = earlier != null && log.continues(earlier.document.changes()) ? earlier : null;
         List<RecentChanges.Group> groups = continued == null
                 ? groupsWithMarker(log)
@@ -178,12 +180,14 @@ final class DocumentEncoder {
         if (log.droppedTime() == 0) {
             return log.groups();
         }
+        // The decoder recognises a marker by a dot that is forgotten. Groups were dropped, so the vector of forgotten
+        // changes has an actor, and covers at least that actor's counter 1.
         RecentChanges.Group marker = new RecentChanges.Group(
                 log.forgotten().actor(0),
                 log.droppedTime(),
-                new long[] {1},
-                new long[1],
-                new short[1],
+                /* counters= */ new long[] {1},
+                /* keyHashes= */ new long[1],
+                /* digests= */ new short[1],
                 CausalContext.EMPTY);
         return log.inserting(marker);
     }
@@ -319,6 +323,9 @@ final class DocumentEncoder {
         int copied = 0;
         if (earlier != null && tally < earlier.increments.size()) {
             Increments before = earlier.document.tallies().get(tally).recent();
+            // A hot counter has thousands of recent increments, so copy their bytes and encode only the new ones. If
+            // tallies have come or gone, this index had another tally before. That does no harm, because the bytes
+            // depend only on the increments, which are compared.
             if (recent.startsWith(before)) {
                 copy(earlier, earlier.increments.get(tally));
                 copied = before.size();
@@ -359,6 +366,7 @@ final class DocumentEncoder {
             ContextCodec.writeContext(out, group.read());
             ContextCodec.writeRanges(out, group.read());
         } else {
+            // The encoding of an empty context: no actors and no ranges.
             out.count(0).count(0);
         }
     }

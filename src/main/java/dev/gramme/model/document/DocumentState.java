@@ -231,7 +231,10 @@ public final class DocumentState {
                         .toList();
     }
 
-    /** Returns a hybrid logical time after which {@link #find} knows every change. */
+    /**
+     * Returns a hybrid logical time after which {@link #find} knows every change. A retry of an older change is
+     * refused, because it might be applied a second time.
+     */
     public long forgottenTime() {
         return document.changes().forgottenTime();
     }
@@ -434,7 +437,11 @@ public final class DocumentState {
         return false;
     }
 
-    /** Returns the dots of the changes that a document remembers from after a hybrid logical time. */
+    /**
+     * Returns the dots of the changes that a document remembers from after a hybrid logical time. A restore asks this
+     * with the time of its backup. If the backup covers such a dot, a node has issued it twice, and a merge would drop
+     * the later change.
+     */
     public static Stream<Dot> changesAfter(Version version, long time) {
         Document document = isDocument(version) ? documentOf(version) : Document.EMPTY;
         return Stream.concat(
@@ -456,7 +463,7 @@ public final class DocumentState {
                 content.tombstone()
                         ? Content.delete()
                         : new Content(
-                                false,
+                                /* tombstone= */ false,
                                 DocumentDecoder.json(content.value()),
                                 JSON,
                                 content.userMetadata(),
@@ -471,7 +478,8 @@ public final class DocumentState {
             return plain.isEmpty() ? List.of(withContent(state.siblings().getLast(), Content.delete())) : plain;
         }
         Bytes json = Bytes.utf8(document.view().toJson());
-        Version merged = withContent(latest, new Content(false, json, JSON, metadata, Bytes.EMPTY, expiresMillis));
+        Version merged = withContent(
+                latest, new Content(/* tombstone= */ false, json, JSON, metadata, Bytes.EMPTY, expiresMillis));
         return Stream.concat(Stream.of(merged), plain.stream())
                 .sorted(Comparator.comparing(Version::dot))
                 .toList();

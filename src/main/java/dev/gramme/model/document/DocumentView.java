@@ -82,6 +82,8 @@ final class DocumentView {
             String parent = path.substring(0, end);
             FieldView field = at(parent);
             if (field != null) {
+                // Concurrent changes may have written both an array and fields at this path. Readers then see the
+                // fields, so the path leads into an object.
                 return !hasFieldsWithin(parent) && field.text().startsWith("[") ? parent : null;
             }
         }

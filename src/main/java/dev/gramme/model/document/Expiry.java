@@ -39,7 +39,11 @@ public final class Expiry {
         return action.expiresMillis() == FORCED_MILLIS && Change.of(action).isRenewal();
     }
 
-    /** Whether the client has read the key, but none of these versions, so that its change is concurrent with them. */
+    /**
+     * Whether the client has read the key, but none of these versions, so that its change is concurrent with them and
+     * survives a forced expiry. A client without a context has read nothing, and counts as coming later. Otherwise its
+     * change would revive all fields of the expired item.
+     */
     static boolean isConcurrent(CausalContext seen, List<Version> versions) {
         return !seen.isEmpty() && versions.stream().noneMatch(version -> seen.covers(version.dot()));
     }

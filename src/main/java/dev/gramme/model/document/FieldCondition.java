@@ -77,8 +77,8 @@ record FieldCondition(String path, Test test, String operand, boolean asTime) {
             throw new RefusedChangeException("asTimes names " + name + ", so " + Leaf.pointer(ofField.getFirst().path)
                     + " needs that test with a time and its offset, such as \"2027-03-01T13:00:00Z\"");
         }
-        ofField.replaceAll(
-                each -> isMeant.test(each) ? new FieldCondition(each.path, each.test, each.operand, true) : each);
+        ofField.replaceAll(each ->
+                isMeant.test(each) ? new FieldCondition(each.path, each.test, each.operand, /* asTime= */ true) : each);
     }
 
     private static FieldCondition of(String path, String name, String operand) {

@@ -84,8 +84,10 @@ final class Increments {
         int needed = size + more.size();
         long[] allCounters = counters;
         BigDecimal[] allAmounts = amounts;
-        // If the next place is taken, other increments have already extended these; and a repeated counter would change
-        // the last amount, which is shared. Both need arrays of their own.
+        // If the next place is taken, other increments have already extended these, as when a change was applied and
+        // then refused. Writing there would alter them. A repeated counter would alter the last amount, which is shared
+        // too. That is only a precaution: it takes a change that increments one number twice, which ChangeParser
+        // refuses.
         if (needed > counters.length
                 || amounts[size] != null
                 || (size > 0 && counters[size - 1] == more.getFirst().counter())) {
@@ -105,7 +107,10 @@ final class Increments {
         return new Increments(allCounters, allAmounts, end);
     }
 
-    /** Whether these are the other increments, and perhaps later ones. */
+    /**
+     * Whether these are the other increments, and perhaps later ones. If they share their arrays, one has extended the
+     * other, so nothing need be compared.
+     */
     boolean startsWith(Increments other) {
         int common = other.size;
         return size >= common
@@ -114,6 +119,11 @@ final class Increments {
                                 && Arrays.equals(amounts, 0, common, other.amounts, 0, common)));
     }
 
+    /**
+     * Returns the increments of both copies of a tally. Mostly one copy is just ahead. Otherwise each has some that the
+     * other lacks, as when the one that is ahead has forgotten older ones. A counter that both have is one increment,
+     * and is kept once.
+     */
     Increments union(Increments other) {
         if (startsWith(other)) {
             return this;

@@ -24,6 +24,7 @@ record Places(Map<String, List<Part>> byPath, Map<Leaf, List<Part>> byPlace) {
     Stream<Part> rivalsOf(Leaf leaf) {
         return switch (leaf.kind()) {
             case VALUE -> byPath.getOrDefault(leaf.path(), List.of()).stream();
+            // All values of a field share one place, so a value with any text finds them.
             case ELEMENT -> Stream.concat(inPlaceOf(leaf), inPlaceOf(Leaf.value(leaf.path(), "")));
             case APPENDED -> inPlaceOf(leaf);
         };

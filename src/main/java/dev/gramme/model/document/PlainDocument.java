@@ -63,8 +63,20 @@ public final class PlainDocument {
             return Content.delete().withIdempotencyKey(patch.idempotencyKey());
         }
         return before == null
-                ? new Content(false, json, JSON, patch.metadata(), patch.idempotencyKey(), patch.expiresMillis())
-                : new Content(false, json, JSON, before.metadata(), patch.idempotencyKey(), before.expiresMillis());
+                ? new Content(
+                        /* tombstone= */ false,
+                        json,
+                        JSON,
+                        patch.metadata(),
+                        patch.idempotencyKey(),
+                        patch.expiresMillis())
+                : new Content(
+                        /* tombstone= */ false,
+                        json,
+                        JSON,
+                        before.metadata(),
+                        patch.idempotencyKey(),
+                        before.expiresMillis());
     }
 
     private static List<Part> partsOf(@Nullable Content value) {

@@ -343,6 +343,9 @@ record RecentChanges(ChangeGroups groups, CausalContext forgotten, long droppedT
         List<Group> left = new ArrayList<>();
         CausalContext gone = forgotten;
         for (Group group : groups.subList(0, dropped).reversed()) {
+            // Only an uninformed write has a `read`. Once it is dropped, it can't be undone any more, so all that its
+            // client had read is forgotten with it, and counts as replaced if it arrives later. Otherwise a count of 11
+            // that the client has written back would get its increments again, and become 22.
             gone = gone.join(group.read.vector()).withUpTo(group.dot(group.size() - 1));
             if (group.isUninformed() && left.size() < MAX_REWRITES && isRewrite.test(group)) {
                 left.addFirst(group.withoutKeys());

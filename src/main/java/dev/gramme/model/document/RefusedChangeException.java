@@ -14,6 +14,7 @@ public final class RefusedChangeException extends RuntimeException {
         this(Failure.CHANGE_REFUSED, message);
     }
 
+    /** For a refusal that the client must tell from an invalid change, such as a condition that does not hold. */
     public RefusedChangeException(Failure failure, String message) {
         this(failure, message, /* isTooLarge= */ false);
     }
@@ -28,7 +29,11 @@ public final class RefusedChangeException extends RuntimeException {
         return new RefusedChangeException(Failure.CHANGE_REFUSED, message, /* isTooLarge= */ true);
     }
 
-    /** Whether the change alone is too large for any document. */
+    /**
+     * Whether the request alone exceeds a limit, whatever is stored. The REST API then reports a value that is too
+     * large, and advises spreading it over several keys. Otherwise it reports a bad body, and the client would look for
+     * a mistake in JSON that is valid.
+     */
     public boolean isTooLarge() {
         return isTooLarge;
     }

@@ -68,6 +68,10 @@ record ResentChanges(List<ReplacedWrite> duplicates) {
                 .toList();
     }
 
+    /**
+     * Adds the log's changes with the same idempotency keys. The key may name only one duplicate so far, while a merge
+     * has just brought another into the log. Without that one, the change would not seem repeated.
+     */
     private List<ReplacedWrite> withDuplicatesIn(RecentChanges log) {
         long[] keys =
                 duplicates.stream().mapToLong(ReplacedWrite::keyHash).sorted().toArray();

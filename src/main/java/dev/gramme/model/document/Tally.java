@@ -324,6 +324,8 @@ record Tally(
         while (reset < resets.size() - 1 && seen.covers(resets.get(reset + 1).by())) {
             reset++;
         }
+        // A repeated increment is subtracted from the total, so it must outlast its entry in `recent`, until a reset
+        // that every client has seen cancels it. Otherwise the retry would count twice after all.
         return gone == forgotten && reset == 0
                 ? this
                 : new Tally(

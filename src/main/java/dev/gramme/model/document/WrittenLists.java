@@ -94,6 +94,9 @@ final class WrittenLists {
         boolean isAsRead = set.isEmpty()
                 ? ReadDocument.comparable(array).equals(value)
                 : end == set.size() && set.equals(new HashSet<>(texts.subList(0, end)));
+        // The client has edited the base, so its array replaces the whole list. If it has only removed the base (end is
+        // 0), the matches stay. But without any match it has written [], and returning no leaves would remove the
+        // field.
         if (!isAsRead && (end > 0 || found.isEmpty())) {
             return written;
         }

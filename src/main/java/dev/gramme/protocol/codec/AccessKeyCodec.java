@@ -144,7 +144,7 @@ public final class AccessKeyCodec {
                 rights.add(permission);
             }
         }
-        List<String> buckets = in.list("buckets of a key", 1, () -> in.text("a bucket of a key"));
+        List<String> buckets = in.list("buckets of a key", /* leastBytesEach= */ 1, () -> in.text("a bucket of a key"));
         long ends = in.int64("the end of a key");
         int requests = in.count("requests per second", Integer.MAX_VALUE);
         long bytes = in.varint("bytes per second");

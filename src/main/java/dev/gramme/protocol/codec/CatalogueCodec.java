@@ -194,7 +194,7 @@ public final class CatalogueCodec {
 
     private static TaggedValue readTagged(ByteReader in) {
         int tag = in.count("a property's tag", Integer.MAX_VALUE);
-        byte[] value = new byte[in.items("bytes of a property", 1)];
+        byte[] value = new byte[in.items("bytes of a property", /* leastBytesEach= */ 1)];
         long time = in.int64("a property's time");
         for (int i = 0; i < value.length; i++) {
             value[i] = (byte) in.u8("a property's value");

@@ -100,7 +100,9 @@ public final class CommandCodec {
      * mistake the value for one of those.
      */
     public static boolean isReserved(String contentType) {
-        if (!contentType.regionMatches(true, 0, RESERVED, 0, RESERVED.length())) {
+        // Most types fail this cheap test. A stub's type has another prefix, which its checksums follow. The other two
+        // are compared as in HTTP, whatever their case and parameters.
+        if (!contentType.regionMatches(/* ignoreCase= */ true, 0, RESERVED, 0, RESERVED.length())) {
             return contentType.startsWith(Stub.TYPE);
         }
         String type = contentType.split(";", 2)[0].strip();
@@ -112,7 +114,8 @@ public final class CommandCodec {
         return switch (action) {
             case Action.Put put -> put.content();
             case Action.Patch p ->
-                new Content(false, p.change(), PATCH, p.metadata(), p.idempotencyKey(), p.expiresMillis());
+                new Content(
+                        /* tombstone= */ false, p.change(), PATCH, p.metadata(), p.idempotencyKey(), p.expiresMillis());
             case Action.ItemChange item -> Content.value(item.write(), "").withIdempotencyKey(item.idempotencyKey());
             case Action.Release release -> Objects.requireNonNullElse(release.content(), Content.delete());
             case Action.Repeatable other -> Content.delete();

@@ -224,7 +224,7 @@ public final class GossipCodec {
                 in.flag("an answer"),
                 new Message.StorageReport(
                         in.int64("free bytes"),
-                        in.list("sizes of partitions", 1, () -> in.varint("size of a partition")),
+                        in.list("sizes of partitions", /* leastBytesEach= */ 1, () -> in.varint("size of a partition")),
                         readPartitions(in)));
     }
 

@@ -44,11 +44,11 @@ final class IndexCodec {
             if (!all.isEmpty() && all.getLast().name().compareTo(name) >= 0) {
                 throw in.malformed("indexes out of order at " + name);
             }
-            List<String> fields = in.list("fields", 1, () -> in.text("a field"));
+            List<String> fields = in.list("fields", /* leastBytesEach= */ 1, () -> in.text("a field"));
             all.add(new Index(name, fields, in.int64("time"), in.flag("built")));
         }
-        // true is wereAny: indexes are encoded only for a bucket that has ever had one.
-        return new Indexes(all, true);
+        // Indexes are encoded only for a bucket that has ever had one.
+        return new Indexes(all, /* wereAny= */ true);
     }
 
     static void writeRequest(ByteWriter out, IndexRequest request) {

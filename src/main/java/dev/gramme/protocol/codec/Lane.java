@@ -44,7 +44,10 @@ public enum Lane {
         return sizeBytes <= MAX_SMALL_BYTES ? SMALL : sizeBytes <= MAX_MEDIUM_BYTES ? MEDIUM : LARGE;
     }
 
-    /** Whether messages may wait here for long on a slow link. */
+    /**
+     * Whether messages may wait here for long on a slow link. The send queue splits only these into fragments, so that
+     * urgent messages can pass, and does not queue a retry of one that is still waiting.
+     */
     public boolean isBulk() {
         return maxSkips > 0;
     }

@@ -126,14 +126,16 @@ public final class ListCodec {
      */
     public static ByteWriter writeRange(ByteWriter out, KeyRange range) {
         writeName(out.text(range.bucket()).bytes(range.prefix()), range.from(), range.hasRecords());
-        return range.hasRecords() ? writeNameOrNone(out, range.to(), true).flag(range.backwards()) : out;
+        return range.hasRecords()
+                ? writeNameOrNone(out, range.to(), /* withSort= */ true).flag(range.backwards())
+                : out;
     }
 
     public static KeyRange readRange(ByteReader in, boolean hasRecords) {
         String bucket = in.text("bucket");
         Bytes prefix = in.bytes("prefix");
         FullName from = readName(in, hasRecords);
-        FullName to = hasRecords ? readNameOrNone(in, true) : null;
+        FullName to = hasRecords ? readNameOrNone(in, /* withSort= */ true) : null;
         boolean backwards = hasRecords && in.flag("backwards");
         try {
             return new KeyRange(bucket, prefix, from, to, hasRecords, backwards);
@@ -224,7 +226,7 @@ public final class ListCodec {
     static ListRequest.Survey readSurvey(ByteReader in) {
         return new ListRequest.Survey(
                 in.flag("keys") ? readNestedKeys(in) : readBuckets(in),
-                in.list("partitions", 1, () -> FieldCodec.readPartition(in)));
+                in.list("partitions", /* leastBytesEach= */ 1, () -> FieldCodec.readPartition(in)));
     }
 
     static void writeSurveyed(ByteWriter out, ListReply.Survey m) {
@@ -235,6 +237,8 @@ public final class ListCodec {
         m.pages().forEach((partition, page) -> {
             out.count(partition);
             switch (page) {
+                // The survey's own format would add a digest to each plain key, which only the pages of strong buckets
+                // need. So its pages always have this older layout.
                 case ListReply.Keys keys -> writeKeyPage(out.flag(true), Formats.RECORDS, keys);
                 case ListReply.Buckets buckets -> writeBucketPage(out.flag(false), buckets);
             }
@@ -246,7 +250,7 @@ public final class ListCodec {
         ReplicaStatus status = FieldCodec.readStatus(in);
         int first = FieldCodec.readPartition(in);
         SortedMap<Integer, ListReply.Page> pages = new TreeMap<>();
-        for (int left = in.items("pages", 1); left > 0; left--) {
+        for (int left = in.items("pages", /* leastBytesEach= */ 1); left > 0; left--) {
             pages.put(
                     FieldCodec.readPartition(in),
                     in.flag("keys") ? readKeyPage(in, Formats.RECORDS) : readBucketPage(in));
@@ -264,7 +268,7 @@ public final class ListCodec {
                 FieldCodec.readId(in),
                 FieldCodec.readPartition(in),
                 in.varint("a ring's version"),
-                readRange(in, true),
+                readRange(in, /* hasRecords= */ true),
                 in.count("keys", Integer.MAX_VALUE),
                 in.text("an attribute"),
                 in.flag("merged"));
@@ -286,7 +290,7 @@ public final class ListCodec {
         return new ListReply.Sorted(
                 FieldCodec.readId(in),
                 FieldCodec.readStatus(in),
-                in.list("positions", 1, () -> readPosition(in)),
+                in.list("positions", /* leastBytesEach= */ 1, () -> readPosition(in)),
                 in.flag("more"),
                 in.int64("digest"));
     }

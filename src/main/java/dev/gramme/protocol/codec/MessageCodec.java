@@ -125,6 +125,7 @@ public final class MessageCodec {
             return LinkCodec.joinFragment(in, fragments);
         }
         Message message = type.reader().read(in, format);
+        // end() tests this too. Testing it first only saves building the text for every message.
         if (in.remaining() > 0) {
             in.end("a message of type " + number);
         }

@@ -187,6 +187,6 @@ final class RepairCodec {
     }
 
     static List<Integer> readNumbers(ByteReader in) {
-        return in.list("nodes", 1, () -> in.count("node", MAX_NODE));
+        return in.list("nodes", /* leastBytesEach= */ 1, () -> in.count("node", MAX_NODE));
     }
 }

@@ -131,6 +131,8 @@ final class RingCodec {
         RingMember member = readMember(in, FieldCodec.readNode(in));
         Bytes bits = in.bytes("partitions of an evicted member");
         BitSet partitions = BitSet.valueOf(bits.array());
+        // An evicted node is no member any more, and has held only partitions that exist. Trailing zero bytes would be
+        // a second encoding of the same set.
         if (ring.lists(member.id())
                 || partitions.length() > ring.partitions()
                 || partitions.toByteArray().length != bits.size()) {

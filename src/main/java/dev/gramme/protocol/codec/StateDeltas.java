@@ -84,7 +84,10 @@ public final class StateDeltas {
         return out.toSlices();
     }
 
-    /** Returns a delta without edits, which stands for a state that the receiver should already have. */
+    /**
+     * Returns a delta without edits, which stands for a state that the receiver should already have. A proposer repeats
+     * a large Accept this way, so as not to send the whole state again.
+     */
     public static StateDelta naming(VersionSet state) {
         return delta(state, state, Bytes.EMPTY);
     }
@@ -95,6 +98,9 @@ public final class StateDeltas {
         if (state.register() instanceof Register register) {
             return new StateDelta(baseDigest, digest, register.accepted(), register.promised(), edits);
         }
+        // The delta names the version that it adds. If the replay of the commit log can't apply it, that dot tells a
+        // file that is already further from one that has lost the write. A state can also change without a new version,
+        // as when a merge only drops a sibling, and then the first one stands in.
         Version added = state.siblings().stream()
                 .filter(sibling -> !base.context().covers(sibling.dot()))
                 .findFirst()

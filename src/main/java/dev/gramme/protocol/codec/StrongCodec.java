@@ -59,7 +59,8 @@ final class StrongCodec {
         int step = in.u8("the step of a vote");
         return switch (step) {
             case LOOK -> new VoteRequest.Look(id, key, ring, in.int64("known digest"));
-            case PREPARE -> new VoteRequest.Prepare(id, key, ring, readBallot(in), in.int64("known digest"), 0);
+            case PREPARE ->
+                new VoteRequest.Prepare(id, key, ring, readBallot(in), in.int64("known digest"), /* streamTime= */ 0);
             case PREPARE_WITH_STREAM ->
                 new VoteRequest.Prepare(
                         id, key, ring, readBallot(in), in.int64("known digest"), in.int64("the time of a stream"));
@@ -131,6 +132,7 @@ final class StrongCodec {
         if (in.peek("replaced writes") == StateCodec.CHANGES_MARKER) {
             in.u8("the marker of unsent changes");
             changes = in.bytes("unsent changes");
+            // Unsent changes begin with the id of their stream, and a register without any has no marker.
             if (changes.size() < Long.BYTES) {
                 throw in.malformed("unsent changes without their stream");
             }

@@ -40,8 +40,8 @@ final class TransactionCodec {
 
     static TransactionMessage read(ByteReader in) {
         return in.count("the kind of a message about transactions", OVERDUE) == WORKING
-                ? new TransactionMessage.Working(in.list("attempts", 2, () -> readAttempt(in)))
-                : new TransactionMessage.Overdue(in.list("locks", 2, () -> readLockedKey(in)));
+                ? new TransactionMessage.Working(in.list("attempts", /* leastBytesEach= */ 2, () -> readAttempt(in)))
+                : new TransactionMessage.Overdue(in.list("locks", /* leastBytesEach= */ 2, () -> readLockedKey(in)));
     }
 
     private static TransactionMessage.Attempt readAttempt(ByteReader in) {

@@ -88,7 +88,7 @@ final class TransferCodec {
                 FieldCodec.readId(in),
                 FieldCodec.readStatus(in),
                 in.int64("a transfer id"),
-                in.list("parts", 1, () -> in.bytes("a part")),
+                in.list("parts", /* leastBytesEach= */ 1, () -> in.bytes("a part")),
                 in.bytes("a position"),
                 in.fence("a fence"),
                 in.fence("a fence"));

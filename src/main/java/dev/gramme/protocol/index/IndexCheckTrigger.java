@@ -84,6 +84,8 @@ public final class IndexCheckTrigger {
             isDue = true;
         }
         ClusterView view = event.cluster().view();
+        // A member is too old to take requests, so one may have been lost with a restart. Keep a check due until the
+        // last such member is upgraded.
         isDue |= watchesRing && !view.noneLacks(Formats.TAGGED_PROPERTIES);
         if (!isDue || !view.serves(self)) {
             return;

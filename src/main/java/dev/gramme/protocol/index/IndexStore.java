@@ -35,7 +35,11 @@ public interface IndexStore {
 
     boolean isWritable();
 
-    /** Whether this node has all that {@code owner} held of the partition at that time. If not, starts an exchange. */
+    /**
+     * Whether this node has all that {@code owner} held of the partition at that time. If not, starts an exchange of
+     * anti-entropy, and the caller asks again later. A requested check waits for this, because a pass sees only this
+     * node's entries, and would miss a wrong one that only another owner holds.
+     */
     boolean catchUpWith(NodeId owner, int partition, long sinceNanos);
 
     /**

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * as a stream, for all indexes together, and subtrees into which no pointer leads are skipped.
  */
 final class JsonFields {
+    /**
+     * DynamoDB allows longer names than Jackson does by default. Such an item would count as no JSON, and get no
+     * entries.
+     */
     private static final JsonFactory JSON = new ClientJsonFactory(new JsonFactoryBuilder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNameLength(Item.MAX_NAME_BYTES)

@@ -41,6 +41,8 @@ public final class Projections {
             return;
         }
         Content item = resolved.values().getFirst().content();
+        // An item has an expiry once the scan for expired items has removed it. Its entries expire with it, so no query
+        // would see a copy.
         if (item.value().size() < MIN_ITEM_BYTES
                 || item.expiresMillis() != 0
                 || !(Table.parse(bucket.bucket(), definition.text()) instanceof Table table)) {
@@ -76,7 +78,8 @@ public final class Projections {
             Bytes json = projection.itemBytes() > maxBytes ? Bytes.EMPTY : StoredItems.encode(projection);
             return json.size() > maxBytes ? Bytes.EMPTY : json;
         } catch (Refusal writtenOverRest) {
-            // The projection can't be encoded. The entry goes without it, so queries read the item.
+            // The projection can't be encoded. That must not fail the write or the pass that needs the entry, so the
+            // entry goes without it, and queries read the item.
             return Bytes.EMPTY;
         }
     }

@@ -38,7 +38,9 @@ public sealed interface ListReply extends Message.KeyReply {
      * A page of positions, each given by its sort key.
      *
      * @param hasMore whether others may follow the last position
-     * @param digest of the versions of all items with this partition key; 0 if it is not known
+     * @param digest of the versions of all items with this partition key; 0 if it is not known. Equal digests show the
+     *     asker that the owners hold the same items. Otherwise an item might belong in the page although no reply lists
+     *     it
      */
     record Sorted(long id, ReplicaStatus status, List<Bytes> positions, boolean hasMore, long digest)
             implements ListReply {}

@@ -64,7 +64,9 @@ public sealed interface ListRequest extends Message.PartitionRequest {
     /**
      * Asks for a page of a strong bucket in which only <em>steady</em> states have a digest, whether they are of
      * records or of other keys. A state is steady if it was durable when the request arrived, has not changed since,
-     * and its owner may vote on it.
+     * and its owner may vote on it. Each digest counts as the owner's vote, so a key on which a majority agrees needs
+     * no get of its own. A vote for a state that a crash could still undo would let a client read a write that then
+     * vanishes.
      */
     record Steady(Keys keys) implements ListRequest {
         @Override
@@ -86,7 +88,8 @@ public sealed interface ListRequest extends Message.PartitionRequest {
     /**
      * Asks for the {@linkplain dev.gramme.model.table.ItemPositions positions} of one partition key's items.
      *
-     * @param isMerged whether the items are documents. The receiver may not have heard of the table yet
+     * @param isMerged whether the items are documents, whose siblings must be merged before the attribute is read. The
+     *     receiver can't look that up, because it may not have heard of the table yet
      */
     record Sorted(long id, int partition, long ring, KeyRange range, int maxKeys, String attribute, boolean isMerged)
             implements ListRequest {

@@ -171,9 +171,12 @@ public sealed interface Message
      *
      * @param bootId the sender's
      * @param receiverBootId shows the receiver that the message was sent after its start
-     * @param own the sender's latest disk epoch; none until it has checked the one that the receiver remembers
+     * @param own the sender's latest disk epoch; none until it has checked the one that the receiver remembers. A new
+     *     epoch would replace that one, and with it the evidence of a rollback
      * @param remembered the latest epoch that the sender knows of the receiver's disk
-     * @param isSaved whether an epoch of the same boot as {@code remembered} is on the sender's disk
+     * @param isSaved whether an epoch of the same boot as {@code remembered} is on the sender's disk. The receiver
+     *     resumes its previous actor only once all witnesses say so, because a rollback that nobody can reveal would
+     *     make it issue dots twice
      */
     record DiskEpochs(
             long bootId, long receiverBootId, DiskEpoch own, DiskEpoch remembered, boolean isSaved, boolean isAnswer)
@@ -256,7 +259,10 @@ public sealed interface Message
      */
     record LinkProbe(boolean wantsLargeReply, boolean followsLoss, Bytes padding) implements ReportMessage {}
 
-    /** @param serves whether the node would serve clients without the one that has asked */
+    /**
+     * @param serves whether the node would serve clients without the one that has asked. An asker whose links lose
+     *     large messages stops being ready only if some node says yes, so that a fault of all links leaves a node ready
+     */
     record LinkProbeReply(long bootId, boolean serves, Bytes padding) implements ReportMessage {}
 
     /**

@@ -48,7 +48,10 @@ public sealed interface PurgeReply extends Message.KeyReply {
         CARRIED_OUT,
         /** Its disk has the promise. */
         PROMISED,
-        /** It holds data of the partition, and has missed the purge too. */
+        /**
+         * It holds data of the partition, and has missed the purge too. If two owners have, the sender keeps its data,
+         * because they may hold the only copies of an acknowledged write.
+         */
         MISSED,
         /** It has neither the promise nor any data. */
         NONE

@@ -46,7 +46,7 @@ public sealed interface PurgeRequest extends Message.PartitionRequest {
             boolean isInternal)
             implements PurgeRequest {
         public Raise(long id, int partition, long ring, PurgeFence fence, PurgeFence purgedFence, long bootId) {
-            this(id, partition, ring, fence, purgedFence, bootId, false);
+            this(id, partition, ring, fence, purgedFence, bootId, /* isInternal= */ false);
         }
     }
 

@@ -27,7 +27,10 @@ public record Shard(String bucket, long stream, int number) {
         return Key.of(ChangeStream.PAGES, bucket + '/' + stream + '/' + number);
     }
 
-    /** Returns the strong key that holds a copy of this page. */
+    /**
+     * Returns the strong key that holds a copy of this page. The next page overwrites the head, so readers that are
+     * behind read these copies.
+     */
     public Key page(long page) {
         return Key.of(ChangeStream.PAGES, bucket + '/' + stream + '/' + number + '/' + page);
     }

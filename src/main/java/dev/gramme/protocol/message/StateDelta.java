@@ -30,6 +30,7 @@ public record StateDelta(long baseDigest, long digest, Ballot accepted, Ballot p
         return new StateDelta(baseDigest, digest, Ballot.NONE, version, edits);
     }
 
+    /** Only {@link #ofDocument} makes a ballot with a negative time. */
     private boolean isOfDocument() {
         return promised.time() < 0;
     }
@@ -46,6 +47,8 @@ public record StateDelta(long baseDigest, long digest, Ballot accepted, Ballot p
      */
     public boolean isSupersededBy(VersionSet stored) {
         if (isOfDocument()) {
+            // The document had no register when this delta was logged. If the key has one now, its bucket has become
+            // strong since. So the stored state is the later one, whatever its context covers, and no write was lost.
             return stored.register() != null || stored.context().covers(new Dot(promised.actor(), promised.step()));
         }
         Register held = Register.of(stored);

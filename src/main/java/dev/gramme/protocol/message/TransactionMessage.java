@@ -31,6 +31,9 @@ public sealed interface TransactionMessage extends Message {
      */
     record Attempt(Bytes transaction, @Nullable Dot dot) {}
 
-    /** A lock with its key. An unfinished status counts as a lock on itself. */
+    /**
+     * A lock with its key. An unfinished status counts as a lock on itself: its coordinator may have stopped while no
+     * key was locked, and then no other lock would lead anybody to settle it.
+     */
     record LockedKey(Key key, KeyLock lock) {}
 }

@@ -16,7 +16,7 @@ public sealed interface TreeReply extends Message.KeyReply {
      * @param unchanged whether the root has the hash that was in the request; then there are no hashes
      * @param hashes of the children of each requested node, in the same order
      * @param purgedFence the fence of the answering node's last purge of tombstones, by which the other one notices if
-     *     it has missed a purge
+     *     it has missed a purge. It may then hold deleted values whose tombstones are gone, and must not spread them
      */
     record TreeHashes(long id, ReplicaStatus status, boolean unchanged, List<Long> hashes, PurgeFence purgedFence)
             implements TreeReply {
@@ -24,13 +24,16 @@ public sealed interface TreeReply extends Message.KeyReply {
             hashes = List.copyOf(hashes);
         }
 
-        /** A message from before any purge. */
+        /** A reply that names no purge, such as a refusal. */
         public TreeHashes(long id, ReplicaStatus status, boolean unchanged, List<Long> hashes) {
             this(id, status, unchanged, hashes, PurgeFence.NONE);
         }
     }
 
-    /** @param leaves in the requested order; missing ones at the end must be requested again */
+    /**
+     * @param leaves in the requested order. An answer has a limited number of keys, so missing ones at the end must be
+     *     requested again
+     */
     record LeafDigests(long id, ReplicaStatus status, List<Message.Leaf> leaves) implements TreeReply {
         public LeafDigests {
             leaves = List.copyOf(leaves);

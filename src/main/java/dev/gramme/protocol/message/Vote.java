@@ -6,8 +6,9 @@ import dev.gramme.model.version.VersionSet;
 /**
  * An owner's answer to a {@link VoteRequest}. The owner answers only once everything that the vote says is on its disk.
  *
- * @param status {@link ReplicaStatus#INCOMPLETE} for an owner that may lack part of the partition. It grants a request
- *     only if a ring change is making it a new owner
+ * @param status {@link ReplicaStatus#INCOMPLETE} for an owner that may lack part of the partition. It might have
+ *     forgotten a promise or a committed write, so it grants a request only if a ring change is making it a new owner.
+ *     That vote is safe while proposers also need a majority of the old owners, who have the data
  * @param isGranted whether the owner has done as it was asked
  * @param ballot of the request if it is granted, or else a ballot that the next one must exceed
  * @param unchanged whether the owner's state has the digest that was in the request
@@ -32,6 +33,10 @@ public record Vote(long id, ReplicaStatus status, boolean isGranted, Ballot ball
                 id, ReplicaStatus.OUTDATED, /* isGranted= */ false, ballot, /* unchanged= */ false, VersionSet.EMPTY);
     }
 
+    /**
+     * Whether this is {@link #withoutBase}. In a vote, {@code OUTDATED} has no other meaning: a ballot from before a
+     * purge is {@link #outbid} instead.
+     */
     public boolean lacksBase() {
         return status == ReplicaStatus.OUTDATED;
     }

@@ -31,8 +31,9 @@ public sealed interface VoteRequest extends Message.KeyRequest {
     record Prepare(long id, Key key, long ring, Ballot ballot, long knownDigest, long streamTime)
             implements VoteRequest {
 
+        /** Leaves out {@code streamTime}, which needs a format that older members can't decode. */
         public Prepare forOlderMembers() {
-            return new Prepare(id, key, ring, ballot, knownDigest, 0);
+            return new Prepare(id, key, ring, ballot, knownDigest, /* streamTime= */ 0);
         }
     }
 

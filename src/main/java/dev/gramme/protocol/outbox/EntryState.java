@@ -32,7 +32,8 @@ public record EntryState(long time, boolean isPresent, long expiresMillis, Bytes
 
     /**
      * The counter is the time multiplied by this, plus a rank that breaks ties: an absent entry beats one that never
-     * expires, and that beats one that does.
+     * expires, and that beats one that does. Owners of a value may send such different states with the same time. With
+     * one dot they would pass for copies of one version, and neither would replace the other.
      */
     private static final int KINDS = 4;
 

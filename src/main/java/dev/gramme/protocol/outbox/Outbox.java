@@ -108,7 +108,10 @@ public final class Outbox {
         written.clear();
     }
 
-    /** Must come before the ticks of the consumers, while the store shows all writes. */
+    /**
+     * Must come before the ticks of the consumers. They drop delivered entries, which the store still shows until the
+     * next event, so a later scan would find these and have them delivered again.
+     */
     public void tick(EventContext event) {
         scanner.tick(event);
     }

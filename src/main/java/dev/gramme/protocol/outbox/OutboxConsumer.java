@@ -25,7 +25,11 @@ public interface OutboxConsumer {
      */
     List<Mutation> entriesFor(Mutation.SetState set, Supplier<VersionSet> before, WriteId writeId, EventContext event);
 
-    /** Like {@link #entriesFor}, for a hint that ends. */
+    /**
+     * Like {@link #entriesFor}, for a hint that is dropped. Normally the owner has stored the write by then, and made
+     * the entries itself. But if it has given the partition away, it never will. A change stream then adds its notice
+     * here, or readers might never hear of the write.
+     */
     default List<Mutation> entriesForDropped(Mutation.DropHint hint, WriteId writeId, EventContext event) {
         return List.of();
     }

@@ -61,8 +61,11 @@ final class KeyRanges {
             // the next, so the bounds are prefixed with the fixed values. An entry stores all the attributes as one
             // field, which is escaped once more by joined().
             Bytes fixed = condition.fixed().stream().map(KeyRanges::beginningOf).reduce(Bytes.EMPTY, KeyRanges::concat);
+            // Without an upper bound, the range must still end behind the entries that have the fixed values.
             Bytes end = to == null ? fixed.afterPrefix() : concat(fixed, to);
-            // No lower bound stays no bound. Escaping the empty bytes would make a real one of them.
+            // If the query fixes nothing and has no lower bound, `from` stays empty, which means no bound. The result
+            // does not depend on this case: joined() would give the bytes 0 1, which sort below every entry too,
+            // because an entry's sort key begins with a type tag of 1 or more.
             from = fixed.isEmpty() && from.isEmpty()
                     ? from
                     : FullName.of(concat(fixed, from)).joined();

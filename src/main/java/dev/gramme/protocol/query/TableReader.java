@@ -25,10 +25,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Gets and lists the items of one table, at one node. If a read of an always-writable table need not be consistent, it
- * asks a majority first, and settles for any one node if that fails.
+ * Gets and lists the items of one table, at one node. The items of an <i>always-writable</i> table are CRDT documents,
+ * which any single node can write; all other tables are strong. If a read of an always-writable table need not be
+ * consistent, it asks a majority first, and settles for any one node if that fails.
  *
  * @param clock monotonic, in nanoseconds
+ * @param recent this node's latest writes, which an {@link IndexWalk} adds to an index that may still lack them
  */
 public record TableReader(StoredTable stored, Supplier<ClusterView> view, LongSupplier clock, RecentlyIndexed recent) {
     /** @param memory is charged for the item, both stored and decoded */
@@ -67,6 +69,7 @@ public record TableReader(StoredTable stored, Supplier<ClusterView> view, LongSu
     }
 
     private static Bytes jsonOf(GetOutcome outcome) {
+        // readOf throws the client's error if the get has failed.
         return ItemCall.readOf(outcome).latestValue();
     }
 

@@ -18,6 +18,9 @@ public interface Walk {
      */
     Reading<Stream<Item>> next(int wanted, Reservation memory);
 
-    /** Whether no further item follows. It means nothing before the first call of {@link #next}. */
+    /**
+     * Whether no further item follows. Call {@link #next} at least once before asking: the walk over a single item is
+     * always over, so its item would be skipped.
+     */
     boolean isOver();
 }

@@ -16,7 +16,12 @@ public record DiskEpoch(long generation, long bootId, long count) {
         return generation == other.generation && bootId == other.bootId;
     }
 
-    /** Whether one process made both epochs, and {@code other} was not the later one. */
+    /**
+     * Whether one process made both epochs, and {@code other} was not the later one. A disk with this epoch then has
+     * all that it had at the other, so a member that remembers the other reveals no rollback. Boot ids are random, so
+     * epochs of different processes have no order. A process that finds a rollback raises the generation and counts
+     * from 1 again, which is why the counts compare only within one generation.
+     */
     public boolean covers(DiskEpoch other) {
         return bootId == other.bootId
                 && (generation == other.generation ? count >= other.count : generation > other.generation);

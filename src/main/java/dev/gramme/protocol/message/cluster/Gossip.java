@@ -9,7 +9,8 @@ import java.util.List;
  * @param bootId a random number that identifies the sender's process, and is new at each start
  * @param ringHash the hash of the sender's ring, with any proposed or staged changes
  * @param bucketsHash the same for the properties of its buckets and its access keys
- * @param membersHash the same for its members, but checked only now and then
+ * @param membersHash the same for its members. It differs whenever a rumour is still spreading, so it causes a sync
+ *     only now and then, once the members have been quiet. That sync makes up for a rumour that was lost
  * @param rumours in any order
  */
 public record Gossip(long bootId, long ringHash, long bucketsHash, long membersHash, List<Rumour> rumours) {

@@ -11,7 +11,8 @@ import java.util.List;
  *
  * @param atMillis the node's wall clock
  * @param requests a latency histogram of the clients' requests for single keys since its start
- * @param allRequests the total number of these requests
+ * @param allRequests the total number of these requests. The histogram can't tell, because it lacks those that took
+ *     longer than its highest bound
  * @param hints the number of writes that it keeps for other nodes
  * @param hintBytes their size
  * @param repairsLeft partitions that it still compares with other owners
@@ -55,7 +56,9 @@ public record NodeLoad(
     public static NodeLoad read(ByteReader in) {
         long atMillis = in.int64("the time of a report");
         List<RequestCount> requests = in.list(
-                "numbers of requests", 2, () -> new RequestCount(in.varint("a duration"), in.varint("a count")));
+                "numbers of requests",
+                /* leastBytesEach= */ 2,
+                () -> new RequestCount(in.varint("a duration"), in.varint("a count")));
         return new NodeLoad(
                 atMillis,
                 requests,

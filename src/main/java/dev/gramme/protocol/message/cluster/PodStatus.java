@@ -9,8 +9,10 @@ import dev.gramme.protocol.message.Message;
  *
  * @param size the size that it has just read; {@link #UNKNOWN_SIZE} if it can't read one, or follows none
  * @param stage whether it is running, or how far it has come in shutting down
- * @param hasRing whether it knows a ring yet
- * @param isComplete whether it is in the ring, and is not rebuilding a lost disk
+ * @param hasRing whether it knows a ring yet. Pod 0 creates the first ring only if no pod does, or it would found a
+ *     second cluster after losing its disk
+ * @param isComplete whether it is in the ring, and is not rebuilding a lost disk. Other owners of its partitions put
+ *     off their restarts during a rebuild, which needs them
  * @param freeBytes the free space on its disk
  * @param wantedReplicas its {@code --follow-replicas}; 0 if it has none
  */
