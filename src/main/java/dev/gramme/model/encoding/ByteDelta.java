@@ -89,7 +89,12 @@ public final class ByteDelta {
         for (int at = 0; at + SAMPLE_BYTES <= target.length; at = Math.max(end, at + TARGET_STEP)) {
             int from = offsets[hash(target, at) & (offsets.length - 1)];
             if (from == 0 || word(base, from) != word(target, at)) {
-                continue;
+                // The samples miss short matches, such as the halves of a version vector in which one counter has
+                // changed. Those have usually not moved, so also try the same offset.
+                from = at;
+                if (at + SAMPLE_BYTES > base.length || word(base, at) != word(target, at)) {
+                    continue;
+                }
             }
             Match match = matchAround(base, from, target, at, end);
             if (match.length > copiesLeft) {

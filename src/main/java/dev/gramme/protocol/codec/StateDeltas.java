@@ -63,8 +63,8 @@ public final class StateDeltas {
         }
         Slices from = encode(base);
         Slices to = encode(state);
-        // A document repeats nothing of the bytes around it. But a register may hold earlier values, and several
-        // siblings may each continue any other.
+        // One document continues the one before, so the parts can be compared in pairs. But a register may hold earlier
+        // values, and several siblings may each continue any other.
         boolean isByParts = isOneDocument(base) && isOneDocument(state);
         List<Bytes> baseParts = isByParts ? from.ranges() : List.of();
         List<Bytes> parts = isByParts ? to.ranges() : List.of();
