@@ -329,8 +329,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         // If this node lacks some of what the client has read, it can't tell which fields were edited. It then rewrites
         // all of them, and a later merge corrects that (UninformedWrite).
         // Version 0.8 also counts what the clients of other uninformed writes had read. It merges a write wrongly that
-        // is
-        // marked as uninformed in spite of that, and brings removed parts back. So follow its rule while it is a
+        // is marked as uninformed in spite of that, and brings removed parts back. So follow its rule while it is a
         // member.
         boolean isInformed = knows(read)
                 || (hasOlderMembers && context.join(changes.readBefore(read)).covers(read));

@@ -16,13 +16,14 @@ public record Dot(long actor, long counter) implements Comparable<Dot> {
         }
     }
 
+    /** An arbitrary total order. Between different actors, it says nothing about which write came first. */
     @Override
     public int compareTo(Dot other) {
         int byActor = Long.compareUnsigned(actor, other.actor);
         return byActor != 0 ? byActor : Long.compare(counter, other.counter);
     }
 
-    /** Written out, because the generated method is slow until the JVM has compiled it fully. */
+    /** Written by hand, because the generated method is slow until the JVM has compiled it fully. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Dot dot && actor == dot.actor && counter == dot.counter;

@@ -19,8 +19,9 @@ public record PurgeFence(long value) {
     public static final PurgeFence NONE = new PurgeFence(0);
 
     /**
-     * Newer than any purge. A node that demands it refuses all data with a real fence, as a joining node does. Data or
-     * a request that carries it is never refused as outdated, and holds up no purge.
+     * Newer than any purge. It has two uses. A joining node does not know the past purges yet, so it takes this as its
+     * minimum, and refuses all data with an ordinary fence. And data or a request that carries it is never refused as
+     * outdated, and delays no purge.
      */
     public static final PurgeFence HIGHEST = new PurgeFence(Long.MAX_VALUE);
 
@@ -64,7 +65,7 @@ public record PurgeFence(long value) {
      * Returns the fence for the next purge, if this is the newest one that the leader has heard of.
      *
      * @param latestMillis when the latest tombstone was written that the purge may remove
-     * @param mixed a well mixed number that differs for each purge; its first bits become the unique part
+     * @param mixed a well mixed number that differs for each purge; its high bits become the unique part
      */
     public PurgeFence next(long latestMillis, long mixed) {
         // At least a second after this fence, so that it is newer whatever its unique bits are. And after the latest

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * replica recognise a late retry of a write whose version is already gone. Immutable.
  *
  * <p>There is at most one {@linkplain ReplacedWrite entry} for each write. Only the newest {@value #MAX_REPLACED} are
- * kept, and of these only those that are at most a day older than the newest. The
- * {@link ResentWrites} come in addition: {@link #find} knows them, but {@link #size} and the indexes leave them out.
+ * kept, and of these only those that are at most a day older than the newest. The {@link ResentWrites}, which were sent
+ * to a second coordinator, are extra: {@link #find} knows them, but {@link #size} and the indexes leave them out.
  *
  * <p>A join-semilattice under {@link #union}. The result depends only on the entries that were ever added: an entry
  * that a limit removes from a part of them would also be removed from the whole.

@@ -16,14 +16,15 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Encodes gossip, the messages that carry it, and the refusal of a node that does not belong to the cluster.
+ * Encodes gossip, the messages that carry it, the polls about evictions and free space, and the refusal of a node that
+ * does not belong to the cluster.
  *
  * <p>Gossip has hashes of the sender's tables, and rumours as in SWIM: a member's own descriptor, or an accusation that
  * it does not answer. If the hashes differ, nodes send each other a {@code Sync} with the tables themselves: ring,
  * buckets and access keys. Each {@code read} method must mirror its {@code write} method.
  */
 public final class GossipCodec {
-    /** A rumour's kind, a node of one letter, an incarnation, a flag, a node. */
+    /** A rumour's kind, a node id of one character, an incarnation, a flag, a node. */
     private static final int MIN_RUMOUR_BYTES = 7;
 
     private static final int ALIVE = 0;

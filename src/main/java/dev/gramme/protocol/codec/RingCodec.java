@@ -116,6 +116,9 @@ final class RingCodec {
         return new RingMember(id, zone, weight);
     }
 
+    /**
+     * Stands apart from {@link #write}, because a ring has the same encoding in all formats, and evictions came later.
+     */
     static void writeEviction(ByteWriter out, Ring ring) {
         out.optional(
                 ring.eviction(),

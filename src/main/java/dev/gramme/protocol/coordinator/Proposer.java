@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Proposer {
 
-    /** Reads the key here if this node is an owner that can, and otherwise sends the read to the key's proposer. */
+    /**
+     * Reads the key here, by comparing this node's state with the other owners'. If that is not possible, as when this
+     * node is no owner or its disk is slow, it sends the read to the key's proposer.
+     */
     void get(GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context);
 
     /**
@@ -35,16 +38,18 @@ public interface Proposer {
             CommandRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context);
 
     /**
-     * Returns what a read finds if a majority holds this state; null if that still takes a round. That is so if a
-     * proposal is in progress, or if the value has expired and the owners have yet to agree that it is gone. A listing
-     * must then get the key.
+     * Returns what a read finds if a majority holds this state; null if a round is needed first, so that a listing
+     * must get the key. A round is needed if a proposal is in progress, if no proposer has written the value, or if the
+     * value has expired and the owners have yet to agree that it is gone.
      */
     @Nullable
     Version versionAtRest(VersionSet state, long wallMillis);
 
     /**
-     * This node's identity in ballots. It changes whenever the node may have forgotten a vote. A listing that sees it
-     * change while it compares the owners' states must not rely on that comparison.
+     * This node's identity in ballots. It changes whenever the node may have lost data, and with it a vote. A listing
+     * takes a state as decided if a majority holds it, this node included. Another owner that loses its disk meanwhile
+     * gets the state back from here. But if the actor has changed since the listing began, this node may have lost it
+     * too, and a later read could miss a value that the listing has shown. So the listing then gets each key instead.
      */
     long actor();
 

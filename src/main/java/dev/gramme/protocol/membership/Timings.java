@@ -8,7 +8,8 @@ import java.util.concurrent.TimeUnit;
  *
  * @param periodMillis SWIM's protocol period, in which one member is probed
  * @param directMillis if a ping is not answered within this time, other members are asked to ping too
- * @param probeMillis if no member gets an answer within this time, the target is suspected
+ * @param probeMillis if no member gets an answer within this time, the target is suspected. It counts from the first
+ *     ping, and is at least twice {@code directMillis}, so that the indirect pings get as long as the direct one
  * @param gossipMillis between two messages with fresh rumours
  * @param suspicionPeriods Lifeguard's alpha: how many periods a suspicion lasts that enough other members confirm,
  *     times the decimal logarithm of the number of members (at least 1)
@@ -56,8 +57,8 @@ public record Timings(
             /* zoneRoundTripMillis= */ 0);
 
     /**
-     * For connections that report what they can't deliver. A peer that is starting on a busy machine may accept
-     * messages and answer none for a while.
+     * The timings for a transport that reports what it can't deliver. The limit for unanswered messages is a whole
+     * minute, because a peer that is starting on a busy machine may accept messages and answer none for a while.
      */
     public static final Timings CONNECTED = DEFAULT.withUnansweredMillis(60_000);
 

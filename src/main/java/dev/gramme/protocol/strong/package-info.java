@@ -69,7 +69,7 @@
  * <h2>Members that have missed a change of the bucket</h2>
  *
  * <p>A member may not have heard that a bucket has become strong. The others refuse its plain writes, and one that it
- * stores alone is a {@linkplain dev.gramme.protocol.replica.UnorderedWrites unordered write}. A member may also have
+ * stores alone is an {@linkplain dev.gramme.protocol.replica.UnorderedWrites unordered write}. A member may also have
  * missed the beginning of a <em>history</em>, the change stream with every write to a bucket. {@link HistoryLeases}
  * keep it from proposing writes that the stream would lack. The first proposer that finds an unordered write
  * <em>adopts</em> it: it proposes that value, so that the owners agree on it.

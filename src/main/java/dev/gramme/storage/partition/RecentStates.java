@@ -229,11 +229,11 @@ final class RecentStates {
                 public @Nullable MemtableEntry get(byte[] rowKey, int maxBytes) {
                     // The iterator's copy will do if it is from before the freeze, and has enough bytes: as many as are
                     // wanted, or fewer than were asked for, which means all.
-                    if (lastByToken instanceof PackedMap.Entry last
-                            && last.sequenceNumber() <= sequenceNumber
-                            && (maxBytes <= lastReadAheadBytes || last.value().length < lastReadAheadBytes)
-                            && Arrays.equals(last.key(), rowKey)) {
-                        return new MemtableEntry(last.value());
+                    if (lastByToken != null
+                            && lastByToken.sequenceNumber() <= sequenceNumber
+                            && (maxBytes <= lastReadAheadBytes || lastByToken.value().length < lastReadAheadBytes)
+                            && Arrays.equals(lastByToken.key(), rowKey)) {
+                        return new MemtableEntry(lastByToken.value());
                     }
                     byte[] entry = byToken.getUpTo(sequenceNumber, rowKey, maxBytes);
                     // If the key was written again since the freeze, its frozen state was saved before that.

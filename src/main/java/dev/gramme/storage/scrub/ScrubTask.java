@@ -9,8 +9,9 @@ public interface ScrubTask {
     ScrubSlice next();
 
     /**
-     * Called again and again while the scrub waits for busy clients. A task that has pinned a version of a file may
-     * release it here, because the file can't reuse space meanwhile, and would grow with each write.
+     * Called again and again while the scrub waits for busy clients. A file can't reuse space while a task has pinned a
+     * version of it, and would grow with each write. So the task releases a version that many writes have left behind,
+     * and later continues at the same place in a newer one.
      */
     default void releaseOutdated() {}
 

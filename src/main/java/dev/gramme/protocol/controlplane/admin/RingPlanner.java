@@ -116,7 +116,7 @@ final class RingPlanner {
      * Validates the changes and applies them to the members. An impossible join or eviction, or an impossible change of
      * a node outside the ring, is left out with a warning. These lapse in normal operation, as when a joining node
      * stops or an absent member returns, and must not block the rest. Any other rejection refuses the whole plan. That
-     * includes a change of N, whose node id only looks as if it were outside the ring.
+     * includes a change of N, which is staged under the placeholder id {@link StagedChange#CLUSTER}.
      */
     private Draft draft(List<StagedChange> staged) {
         List<String> warnings = new ArrayList<>();

@@ -130,13 +130,13 @@ public final class Evictor {
             case Message.EvictionAnswer answer -> {
                 // Ignore an answer to an earlier poll, and one that comes when the change is no longer due or is
                 // blocked.
-                if (question instanceof Message.EvictionQuestion asked
-                        && answer.round() == asked.round()
+                if (question != null
+                        && answer.round() == question.round()
                         && rules.status() instanceof EvictionStatus status
                         && status.waitingFor().isEmpty()) {
                     answers.put(from, answer);
                     if (answers.keySet().containsAll(rules.voters(status))) {
-                        decide(asked, status, rules, nowNanos, effects);
+                        decide(question, status, rules, nowNanos, effects);
                     }
                 }
             }

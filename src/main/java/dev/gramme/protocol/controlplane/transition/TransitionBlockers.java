@@ -48,7 +48,7 @@ public final class TransitionBlockers {
                 .filter(node -> reached(progressOfAll.get(node), proposal) == leastReached)
                 .toList();
         for (NodeId node : slowest) {
-            // If all others have gone on, even a proposer that waits on purpose is named, or nothing would be.
+            // If all others have gone on, even a proposer that waits on purpose is named, or no blocker would be shown.
             if (slowest.size() == 1 || !waitsOnPurpose(node, proposal, progressOfAll.get(node), liveness.get(node))) {
                 lines.add(line(node, target.version(), leastReached, progressOfAll.get(node), liveness.get(node))
                         + wayOut(node, topology, liveness));
@@ -58,8 +58,9 @@ public final class TransitionBlockers {
     }
 
     /**
-     * Whether the node only seems slow. The proposer of an automatic change holds back its phase RECEIVED until all
-     * others have their data, so it is not named as a blocker while they are still copying.
+     * Whether the node only seems slow. The proposer of an automatic change, one that no operator has committed, holds
+     * back its phase RECEIVED until all others have their data, so that it can still withdraw the change. It is not
+     * named as a blocker while they are copying.
      */
     private static boolean waitsOnPurpose(
             NodeId node, Proposal proposal, @Nullable TransitionProgress progress, @Nullable Liveness liveness) {

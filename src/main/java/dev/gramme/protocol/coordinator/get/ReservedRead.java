@@ -40,7 +40,8 @@ public final class ReservedRead implements GetRequest.Requester {
     }
 
     private boolean reserve(long sizeBytes) {
-        // A get calls this after each reply, mostly with the same merged state, which must be charged only once.
+        // A get calls this after each reply, mostly with the same merged state. If it released the charge each time,
+        // another request could take the room.
         if (sizeBytes <= heldBytes) {
             return true;
         }

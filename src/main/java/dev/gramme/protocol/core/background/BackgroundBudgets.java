@@ -9,8 +9,8 @@ public interface BackgroundBudgets {
     BackgroundBudget of(BackgroundWork work);
 
     /**
-     * Charges bytes that this work has read from files, which may be many more than the states that it gets. Any thread
-     * may call this. So that nothing is paid twice, these bytes are deducted from the slices that the work then reports
+     * Charges bytes that this work has read from files, which may far exceed the size of the states in them. Any
+     * thread may call this. So that nothing is paid twice, they are deducted from the bytes that the work then reports
      * as {@linkplain BackgroundBudget#used used}.
      */
     default void chargeRead(BackgroundWork work, long bytes, long nowNanos) {}

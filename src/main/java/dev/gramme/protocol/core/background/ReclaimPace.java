@@ -52,7 +52,7 @@ public final class ReclaimPace {
         lastProgressNanos = nowNanos;
     }
 
-    /** Ends a pass, and returns the pause before the next one in milliseconds. Its work counts towards the interval. */
+    /** Ends a pass, and returns the pause before the next one in milliseconds: the interval less the time worked. */
     public int endPass() {
         earlierWorkNanos = previousWorkNanos;
         previousWorkNanos = workNanos;
@@ -76,11 +76,11 @@ public final class ReclaimPace {
     public int writerDelayMillis(long nowNanos) {
         long allowedMillis = Math.max(MIN_ALLOWED_MILLIS, 2L * intervalMillis);
         // How long two passes in a row have both worked: the previous one, and the current or the earlier one.
-        long twiceMillis = millis(Math.min(previousWorkNanos, Math.max(workNanos, earlierWorkNanos)));
-        if (twiceMillis <= allowedMillis || millis(nowNanos - lastProgressNanos) > LAPSE_MILLIS) {
+        long sustainedMillis = millis(Math.min(previousWorkNanos, Math.max(workNanos, earlierWorkNanos)));
+        if (sustainedMillis <= allowedMillis || millis(nowNanos - lastProgressNanos) > LAPSE_MILLIS) {
             return 0;
         }
-        return (int) Math.min(MAX_DELAY_MILLIS, DELAY_STEP_MILLIS * (twiceMillis - allowedMillis) / allowedMillis);
+        return (int) Math.min(MAX_DELAY_MILLIS, DELAY_STEP_MILLIS * (sustainedMillis - allowedMillis) / allowedMillis);
     }
 
     private static long millis(long nanos) {

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  */
 public interface DiskReads {
     /**
-     * The most pages that one background task reads at a time in a loop. Its budget is charged for a page only after
-     * the read, so without this limit it could begin any number at once.
+     * The most pages that one background task of a data loop reads at a time. Its budget is charged for a page only
+     * after the read, so without this limit it could begin any number at once.
      */
     int MAX_PAGES_OF_TASK = 4;
 
@@ -37,7 +37,7 @@ public interface DiskReads {
         load(keys, event, then);
     }
 
-    /** Loads the key of a get, unless the disk stalls and the other owners can answer. */
+    /** Loads the key of a get, unless the disk stalls and the other owners can answer. {@code then} runs anyway. */
     default void loadFor(GetCommand get, EventContext event, Consumer<EventContext> then) {
         load(List.of(get.key()), event, then);
     }

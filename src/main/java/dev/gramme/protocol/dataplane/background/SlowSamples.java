@@ -55,8 +55,9 @@ final class SlowSamples {
     }
 
     /**
-     * As {@link #learn}, but during background work. The higher latency may be only a spike, so the earlier estimate is
-     * kept, and returns once a series has no sample that is slow by it.
+     * As {@link #learn}, but during background work that has long been at its lowest rate, so that something else must
+     * be slowing clients down. That may be only a spike, so the earlier estimate is kept, and returns once a series has
+     * no sample that is slow by it.
      */
     void relearn(long sample) {
         earlierP99 = Double.isFinite(earlierP99) ? earlierP99 : p99;
@@ -79,7 +80,7 @@ final class SlowSamples {
         if (++seriesSamples == (isFirstSeries ? FIRST_SERIES : MIN_SAMPLES)) {
             p99 = Math.max(leastP99, Math.min(p99, (double) seriesMax));
             if (seriesMax <= SLOW_FACTOR * earlierP99) {
-                // No sample was slow by the earlier estimate, so a spike has ended.
+                // No sample was slow by the earlier estimate. So if a spike was learned, it has ended.
                 p99 = Math.min(p99, earlierP99);
                 earlierP99 = Double.POSITIVE_INFINITY;
             }

@@ -1,5 +1,5 @@
 /**
- * A model of the protocol for strong keys, whose rules are in the essay of {@code dev.gramme.strong}. It has one key
+ * A model of the protocol for strong keys, whose rules are in the essay of {@code protocol.strong}. It has one key
  * and three owners, one of which a fourth node may replace. Messages get lost, come late and come twice. Nodes crash
  * and lose their disks.
  *
