@@ -18,10 +18,10 @@ interface Line {
 export class KeyOrder {
   readonly #lines = new Map<string, Line>();
 
-  /** @param patienceMillis a call that has waited so long behind a failing one fails too, or timeouts would add up */
+  /** @param waitMillis a call that has waited so long behind a failing one fails too, or timeouts would add up */
   constructor(
     private readonly transport: Transport,
-    private readonly patienceMillis: number,
+    private readonly waitMillis: number,
   ) {}
 
   run<T>(kind: "read" | "renewal" | "write", key: string, work: () => Promise<T>): Promise<T> {
@@ -52,7 +52,7 @@ export class KeyOrder {
   async #after<T>(earlier: (Ending | undefined)[], work: () => Promise<T>): Promise<T> {
     const beganMillis = performance.now();
     const outage = (await Promise.all(earlier)).find(Boolean);
-    if (!outage || performance.now() - beganMillis < this.patienceMillis) return work();
+    if (!outage || performance.now() - beganMillis < this.waitMillis) return work();
     const message = "not sent, because earlier calls for this key found the cluster unavailable until the timeout";
     throw new RequestFailedError(message, outage.status, {}, { cause: outage.cause ?? outage });
   }

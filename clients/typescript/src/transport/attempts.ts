@@ -18,7 +18,7 @@ import type { Request } from "./request.js";
 /** A key in a strong bucket remembers all requests for 15 s. The rest is for delays and clock skew. */
 const RETRY_WINDOW_MILLIS = 10_000;
 /** The share of the timeout that one node gets. It leaves time for a third node if two do not answer. */
-const PATIENCE = 0.3;
+const ATTEMPT_SHARE = 0.3;
 /** A second copy of a larger request would only slow the first one down. */
 const MAX_HEDGED_BYTES = 64 << 10;
 const MAX_COPIES_IN_FLIGHT = 3;
@@ -136,17 +136,17 @@ export class Attempts {
     // The only node gets all remaining time once it has run out of its share.
     const needsMore =
       this.#last.problem.type === "urn:gramme:problem:timeout" && this.nodes.order(this.request).length === 1;
-    const patienceMillis = Math.min(
+    const attemptMillis = Math.min(
       leftMillis,
-      (needsMore ? 1 : PATIENCE) * this.#timeoutMillis + (this.request.holdMillis ?? 0),
+      (needsMore ? 1 : ATTEMPT_SHARE) * this.#timeoutMillis + (this.request.holdMillis ?? 0),
     );
     const batch = this.#batch;
     const writes = batch?.next();
     const { answer, timely, cancel } = this.nodes.send(
       url,
-      this.#copy(patienceMillis, writes),
+      this.#copy(attemptMillis, writes),
       this.authorization,
-      patienceMillis,
+      attemptMillis,
       leftMillis,
     );
     const result = batch && writes ? answer.then((response) => batch.settle(writes, response)) : answer;
@@ -167,14 +167,14 @@ export class Attempts {
    */
   #remind(winner: string): void {
     if (!this.#times || this.#isResendStored || !this.#mayStillAct) return;
-    const patienceMillis = PATIENCE * this.#timeoutMillis;
-    this.nodes.send(winner, this.#copy(patienceMillis, this.#batch?.next()), this.authorization, patienceMillis);
+    const attemptMillis = ATTEMPT_SHARE * this.#timeoutMillis;
+    this.nodes.send(winner, this.#copy(attemptMillis, this.#batch?.next()), this.authorization, attemptMillis);
   }
 
-  #copy(patienceMillis: number, writes: object[] | undefined): HttpRequest {
+  #copy(attemptMillis: number, writes: object[] | undefined): HttpRequest {
     const { method, takesTimeout } = this.request;
     // The node gives up first, and can then say whether it has written anything.
-    const timeout = Math.min(MAX_NODE_TIMEOUT_MILLIS, Math.max(1, Math.floor((patienceMillis * 2) / 3)));
+    const timeout = Math.min(MAX_NODE_TIMEOUT_MILLIS, Math.max(1, Math.floor((attemptMillis * 2) / 3)));
     const path = takesTimeout ? withQuery(this.request.path, { timeout }) : this.request.path;
     const [idempotencyKey, attempt] = [this.#idempotencyKey, this.#times?.nextHeader()];
     if (writes)

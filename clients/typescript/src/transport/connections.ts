@@ -17,7 +17,7 @@ export interface HttpRequest {
 export interface Exchange {
   /** Never rejects. */
   answer: Promise<Answer>;
-  /** Resolves as `answer` does, or with undefined if the request's patience ends first. */
+  /** Resolves as `answer` does, or with undefined if the attempt's time ends first. */
   timely: Promise<Answer | undefined>;
   cancel(): void;
 }
@@ -41,7 +41,7 @@ export class Connections {
   }
 
   /** @param limitMillis for everything from the lookup of the host to the last byte of the response */
-  send(url: string, request: HttpRequest, patienceMillis: number, limitMillis = patienceMillis): Exchange {
+  send(url: string, request: HttpRequest, attemptMillis: number, limitMillis = attemptMillis): Exchange {
     const pool = this.#poolOf(url);
     const outgoing = this.#open(new URL(url), request, pool);
     let isConnected = false;
@@ -59,7 +59,7 @@ export class Connections {
       if (request.method === "GET" && !isConnected) setTimeout(() => outgoing.destroy(), HANDSHAKE_MILLIS).unref();
       else outgoing.destroy();
     };
-    const suspect = () => pool.suspect(outgoing.socket?.remoteAddress, patienceMillis / 2);
+    const suspect = () => pool.suspect(outgoing.socket?.remoteAddress, attemptMillis / 2);
     const answer = new Promise<Answer>((resolve) => {
       const fail = (error: Error) => {
         cancelTimer();
@@ -84,9 +84,9 @@ export class Connections {
         });
       });
     });
-    if (patienceMillis >= limitMillis) return { answer, timely: answer, cancel };
+    if (attemptMillis >= limitMillis) return { answer, timely: answer, cancel };
     const timely = new Promise<Answer | undefined>((resolve) => {
-      const cancelTimer = after(patienceMillis, () => {
+      const cancelTimer = after(attemptMillis, () => {
         suspect();
         resolve(undefined);
       });

@@ -46,12 +46,12 @@ export class Nodes {
     url: string,
     request: HttpRequest,
     authorization: string,
-    patienceMillis: number,
+    attemptMillis: number,
     limitMillis?: number,
   ): Exchange {
     this.health.asked(url);
     const headers = { ...request.headers, "gramme-ring": "?", ...(authorization && { authorization }) };
-    const exchange = this.connections.send(url, { ...request, headers }, patienceMillis, limitMillis);
+    const exchange = this.connections.send(url, { ...request, headers }, attemptMillis, limitMillis);
     return { ...exchange, answer: exchange.answer.then((received) => this.#learnFrom(received, authorization)) };
   }
 

@@ -109,15 +109,10 @@ export class Transport {
   }
 
   /** Sends a read of a key to one node, once. The answer may have any status. */
-  async readAt(
-    call: Call,
-    url: string,
-    { method, path }: Request,
-    patienceMillis: number,
-  ): Promise<Answer | undefined> {
+  async readAt(call: Call, url: string, { method, path }: Request, attemptMillis: number): Promise<Answer | undefined> {
     const authorization = await this.#authorize(call);
-    const request = { method, path: withQuery(path, { timeout: Math.ceil((patienceMillis * 2) / 3) }) };
-    return this.#slots.use(call, () => call.race(this.#nodes.send(url, request, authorization, patienceMillis).answer));
+    const request = { method, path: withQuery(path, { timeout: Math.ceil((attemptMillis * 2) / 3) }) };
+    return this.#slots.use(call, () => call.race(this.#nodes.send(url, request, authorization, attemptMillis).answer));
   }
 
   async #authorize(call: Call): Promise<string> {

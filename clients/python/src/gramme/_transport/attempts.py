@@ -22,7 +22,7 @@ from gramme._transport.nodes import Node, Nodes
 from gramme._transport.runtime import Runtime, chance
 from gramme._transport.signals import Outcome
 
-_PATIENCE = 0.3
+_ATTEMPT_SHARE = 0.3
 """The share of the timeout after which the next attempt begins. It leaves time for a third one."""
 _FIRST_READ_SECONDS = 0.25
 _FIRST_COPY_SECONDS = 0.3
@@ -128,15 +128,17 @@ class Attempts:
 
     async def _ask(self, node: Node) -> None:
         call, request = self._call, self._request
-        patience = min(call.left, _PATIENCE * call.timeout + request.hold_seconds)
+        attempt_seconds = min(call.left, _ATTEMPT_SHARE * call.timeout + request.hold_seconds)
         is_quick_read = not request.is_write and not self._latest
-        attempt = self._latest = self._begin(node, patience)
+        attempt = self._latest = self._begin(node, attempt_seconds)
         answer = None
-        if request.kind and is_quick_read and patience > _FIRST_READ_SECONDS:
+        if request.kind and is_quick_read and attempt_seconds > _FIRST_READ_SECONDS:
             answer = await attempt.exchange.advance(attempt.began + _FIRST_READ_SECONDS)
             if not answer:
-                patience = min(patience, max(_FIRST_READ_SECONDS, self._nodes.slow_seconds(node, request.kind)))
-        end = min(call.deadline, attempt.began + patience)
+                attempt_seconds = min(
+                    attempt_seconds, max(_FIRST_READ_SECONDS, self._nodes.slow_seconds(node, request.kind))
+                )
+        end = min(call.deadline, attempt.began + attempt_seconds)
         if answer or (not self._in_flight and (answer := await attempt.exchange.advance(end))):
             self._settle(attempt, answer)
             return
@@ -145,19 +147,19 @@ class Attempts:
         while outcome in self._in_flight and not self._verdict:
             if monotonic() >= end and not outcome.is_set:
                 attempt.exchange.distrust()
-                self._nodes.judge(node, request.kind, Answer.none(node.url, "timed out"), patience)
+                self._nodes.judge(node, request.kind, Answer.none(node.url, "timed out"), attempt_seconds)
                 return
             await self._collect(end)
 
-    def _begin(self, node: Node, patience: float) -> _Attempt:
+    def _begin(self, node: Node, attempt_seconds: float) -> _Attempt:
         call, clock = self._call, self._nodes.clock
         if is_first := not (self._may_have_acted or self._in_flight):
             # No copy is left that could act late, so the write starts over.
             is_dated = self._wants_dates and clock.is_known
-            self._dates = Dates(clock.now(), min(patience, _FIRST_COPY_SECONDS)) if is_dated else None
+            self._dates = Dates(clock.now(), min(attempt_seconds, _FIRST_COPY_SECONDS)) if is_dated else None
         dates = self._dates.header(call.deadline, is_first=is_first) if self._dates else None
         # The node gives up first, and can then say whether it has written anything.
-        node_seconds = max(patience * 2 / 3, call.spare if self._nodes.is_single else 0)
+        node_seconds = max(attempt_seconds * 2 / 3, call.spare if self._nodes.is_single else 0)
         exchange = Exchange(call.runtime, node.url, self._copies.make(self._parts, node_seconds, dates))
         return _Attempt(node, exchange, self._parts, is_first, monotonic())
 
@@ -201,7 +203,7 @@ class Attempts:
 
     def _remind(self, winner: Node, parts: list[int], dates: Dates) -> None:
         """A key that has seen a second attempt remembers the write for longer, and so recognises the losing copy."""
-        runtime, seconds = self._call.runtime, _PATIENCE * self._call.timeout
+        runtime, seconds = self._call.runtime, _ATTEMPT_SHARE * self._call.timeout
         copy = self._copies.make(parts, seconds, dates.header(monotonic() + seconds, is_first=False))
         runtime.start(partial(ask_once, runtime, winner.url, copy, seconds))
 

@@ -70,13 +70,13 @@ class Transport:
         jobs = [runtime.start(partial(ask_once, runtime, url, request, call.timeout / 10)) for url in urls]
         return [answer for job in jobs if (answer := await runtime.join(job)).is_success]
 
-    async def read_at(self, call: Call, url: str, request: Request, patience: float) -> Answer:
+    async def read_at(self, call: Call, url: str, request: Request, attempt_seconds: float) -> Answer:
         """Sends a read of a key to one node, once. The answer may have any status."""
-        path = with_query(request.path, {"timeout": math.ceil(patience * 2_000 / 3)})
-        async with call.runtime.turn("requests", patience, width=_MAX_IN_FLIGHT) as has_turn:
+        path = with_query(request.path, {"timeout": math.ceil(attempt_seconds * 2_000 / 3)})
+        async with call.runtime.turn("requests", attempt_seconds, width=_MAX_IN_FLIGHT) as has_turn:
             if not has_turn:
                 return Answer.none(url, "not sent")
-            return await ask_once(call.runtime, url, Request("GET", path, self._headers()), patience)
+            return await ask_once(call.runtime, url, Request("GET", path, self._headers()), attempt_seconds)
 
     async def close(self) -> None:
         try:

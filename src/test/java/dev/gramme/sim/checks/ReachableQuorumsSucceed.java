@@ -120,8 +120,8 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
             WatchedRequest begun = new WatchedRequest(
                     cluster, recoveries, asked, new PlainRequest(command, cluster.partitionOf(command.key())));
             inFlight.add(begun);
-            long patienceNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
-            cluster.timeline().after(patienceNanos, () -> end(begun, "no answer"));
+            long timeoutNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
+            cluster.timeline().after(timeoutNanos, () -> end(begun, "no answer"));
             return begun;
         }
 

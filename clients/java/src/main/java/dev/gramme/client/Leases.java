@@ -88,8 +88,8 @@ final class Leases {
 
     /** Repeats a step while the cluster is unavailable, until the lease has expired anyway. */
     void cleanUp(Call background, Terms terms, Supplier<CompletableFuture<Void>> step) {
-        long patienceNanos = cleanups.size() < MAX_CLEANUPS ? terms.duration().toNanos() : 0;
-        CompletableFuture<Void> cleanup = repeat(background, step, System.nanoTime() + patienceNanos);
+        long waitNanos = cleanups.size() < MAX_CLEANUPS ? terms.duration().toNanos() : 0;
+        CompletableFuture<Void> cleanup = repeat(background, step, System.nanoTime() + waitNanos);
         cleanups.add(cleanup);
         cleanup.whenComplete((done, failure) -> cleanups.remove(cleanup));
     }

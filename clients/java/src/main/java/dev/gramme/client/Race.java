@@ -5,7 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.gramme.client.routing.Hedging;
 import dev.gramme.client.routing.Router;
 import dev.gramme.client.transport.Answer;
-import dev.gramme.client.transport.Patience;
+import dev.gramme.client.transport.Timeouts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +26,7 @@ final class Race {
     private static final long MAX_STALL_NANOS = 100_000_000;
 
     interface Sender {
-        /** Sends a copy, and returns an answer for each of the request's parts. See {@link Patience}. */
+        /** Sends a copy, and returns an answer for each of the request's parts. See {@link Timeouts}. */
         CompletableFuture<List<Answer>> send(String node, long maxIdleNanos);
     }
 
@@ -69,10 +69,10 @@ final class Race {
      *
      * @param hedgeDelayNanos 0 for no hedges
      */
-    CompletableFuture<List<List<Answer>>> run(String node, long hedgeDelayNanos, long patienceNanos) {
+    CompletableFuture<List<List<Answer>>> run(String node, long hedgeDelayNanos, long attemptNanos) {
         delayNanos = hedgeDelayNanos;
-        stallEndNanos = System.nanoTime() + Math.min(MAX_STALL_NANOS, patienceNanos / 4);
-        lastHedgeNanos = System.nanoTime() + patienceNanos / 2;
+        stallEndNanos = System.nanoTime() + Math.min(MAX_STALL_NANOS, attemptNanos / 4);
+        lastHedgeNanos = System.nanoTime() + attemptNanos / 2;
         send(node);
         return await(delayNanos);
     }
@@ -80,7 +80,7 @@ final class Race {
     private void send(String node) {
         // If a load balancer has forgotten the first copy's connection, it has forgotten the idle ones too.
         long maxIdleNanos =
-                asked.contains(node) ? System.nanoTime() - inFlight.get(0).sentNanos : Patience.ANY_CONNECTION;
+                asked.contains(node) ? System.nanoTime() - inFlight.get(0).sentNanos : Timeouts.ANY_CONNECTION;
         asked.add(node);
         Copy copy = new Copy(node, asked.size() == 1, System.nanoTime(), sender.send(node, maxIdleNanos));
         copy.answers.whenComplete(
@@ -111,7 +111,7 @@ final class Race {
             }
             if (inFlight.isEmpty() && needsReminder(done)) {
                 // The caller does not wait for a reminder.
-                var unused = sender.send(done.node, Patience.ANY_CONNECTION);
+                var unused = sender.send(done.node, Timeouts.ANY_CONNECTION);
             }
             return inFlight.isEmpty()
                     ? completedFuture(ended)
@@ -195,7 +195,7 @@ final class Race {
                 .answers
                 .thenApply(answers -> answers.get(0).status() < 300)
                 .completeOnTimeout(false, delayNanos, TimeUnit.NANOSECONDS)
-                .thenCompose(isStored -> isStored ? winner.answers : sender.send(winner.node, Patience.ANY_CONNECTION));
+                .thenCompose(isStored -> isStored ? winner.answers : sender.send(winner.node, Timeouts.ANY_CONNECTION));
     }
 
     private boolean isFirstOfDatedWrite(Copy copy) {

@@ -9,10 +9,10 @@ import dev.gramme.client.transport.Answer;
 import dev.gramme.client.transport.EventLoop;
 import dev.gramme.client.transport.LateAnswer;
 import dev.gramme.client.transport.Operation;
-import dev.gramme.client.transport.Patience;
 import dev.gramme.client.transport.Request;
 import dev.gramme.client.transport.SharedBatches;
 import dev.gramme.client.transport.Slots;
+import dev.gramme.client.transport.Timeouts;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,20 +97,20 @@ final class Requests {
 
     /** Sends a GET that one node may hold for some seconds. If that fails, it reads {@code fallback} with failover. */
     CompletableFuture<Answer> poll(Call call, String path, int waitSeconds, String fallback) {
-        long patienceNanos = attempts(Routing.Copies.READ, timeoutNanos).patienceNanos(System.nanoTime())
+        long attemptNanos = attempts(Routing.Copies.READ, timeoutNanos).patienceNanos(System.nanoTime())
                 + TimeUnit.SECONDS.toNanos(waitSeconds);
-        return probe(call, router.order().get(0), path, patienceNanos)
+        return probe(call, router.order().get(0), path, attemptNanos)
                 .thenCompose(answer -> answer.status() == 200 ? completedFuture(answer) : read(call, fallback));
     }
 
     /** Asks one node once. The answer may have any status. */
-    CompletableFuture<Answer> probe(Call call, String node, String path, long patienceNanos) {
+    CompletableFuture<Answer> probe(Call call, String node, String path, long attemptNanos) {
         if (call.isAborted()) {
             return completedFuture(Answer.none(node, false, call.abortReason()));
         }
         try {
             CompletableFuture<Answer> sent =
-                    router.send(node, Request.get(path), call.headers(), Patience.of(patienceNanos), answer -> answer);
+                    router.send(node, Request.get(path), call.headers(), Timeouts.of(attemptNanos), answer -> answer);
             return call.await(sent, () -> {
                 sent.cancel(true);
                 return Answer.none(node, false, call.abortReason());
@@ -125,15 +125,15 @@ final class Requests {
     }
 
     /** A {@link #probe} for a value, which counts towards the limit on asynchronous calls. */
-    CompletableFuture<Answer> getAt(Call call, String node, Operation get, long patienceNanos) {
-        String path = get.asRequest(timeout(patienceNanos) + quorum).path();
+    CompletableFuture<Answer> getAt(Call call, String node, Operation get, long attemptNanos) {
+        String path = get.asRequest(timeout(attemptNanos) + quorum).path();
         if (call.isBlocking()) {
-            return probe(call, node, path, patienceNanos);
+            return probe(call, node, path, attemptNanos);
         }
-        CompletableFuture<Boolean> hasSlot = asyncSlots.acquire(patienceNanos);
+        CompletableFuture<Boolean> hasSlot = asyncSlots.acquire(attemptNanos);
         return call.await(hasSlot, () -> false)
                 .thenCompose(isAdmitted -> isAdmitted
-                        ? probe(call, node, path, patienceNanos)
+                        ? probe(call, node, path, attemptNanos)
                         : completedFuture(Answer.none(node, false, "not sent")))
                 .whenComplete((answer, failure) -> release(hasSlot));
     }
@@ -161,14 +161,14 @@ final class Requests {
     }
 
     /** The node gives up first. It then says what it has done, and answers the operations that were quick. */
-    private static String timeout(long patienceNanos) {
-        return "?timeout=" + Math.max(1, Math.min(60_000, TimeUnit.NANOSECONDS.toMillis(patienceNanos) * 2 / 3));
+    private static String timeout(long attemptNanos) {
+        return "?timeout=" + Math.max(1, Math.min(60_000, TimeUnit.NANOSECONDS.toMillis(attemptNanos) * 2 / 3));
     }
 
     private CompletableFuture<Answer> send(
             Call call, Request request, Routing.Copies copies, boolean remembersRefusals) {
         Retries.Sender sender =
-                (open, node, dates, headers, patience) -> router.send(node, request, headers, patience, List::of);
+                (open, node, dates, headers, timeouts) -> router.send(node, request, headers, timeouts, List::of);
         return retry(call, Routing.of(request, copies, remembersRefusals), 1, sender)
                 .thenApply(parts -> parts.get(0).result(request, remembersRefusals));
     }
@@ -180,10 +180,10 @@ final class Requests {
      */
     CompletableFuture<Answer> run(Call call, Operation operation, Supplier<CompletableFuture<Boolean>> isStrong) {
         AtomicBoolean mayShare = new AtomicBoolean(!operation.returnsValue());
-        Retries.Sender sender = (open, node, dates, headers, patience) -> mayShare.getAndSet(false)
+        Retries.Sender sender = (open, node, dates, headers, timeouts) -> mayShare.getAndSet(false)
                 ? batchesOf(node, operation, headers)
-                        .send(operation.dated(dates), batch -> ask(node, batch, headers, patience))
-                : ask(node, List.of(operation.dated(dates)), headers, patience);
+                        .send(operation.dated(dates), batch -> ask(node, batch, headers, timeouts))
+                : ask(node, List.of(operation.dated(dates)), headers, timeouts);
         Routing routing = Routing.of(List.of(operation), isStrong);
         return retry(call, routing, 1, sender).thenCompose(parts -> {
             Retries.Part only = parts.get(0);
@@ -244,13 +244,13 @@ final class Requests {
         List<CompletableFuture<Void>> batches = new ArrayList<>();
         for (List<Integer> indexes : byOwner.values()) {
             List<Operation> batch = indexes.stream().map(operations::get).toList();
-            Retries.Sender sender = (open, node, dates, headers, patience) -> ask(
+            Retries.Sender sender = (open, node, dates, headers, timeouts) -> ask(
                     node,
                     open.stream()
                             .map(part -> batch.get(part.index()).dated(dates))
                             .toList(),
                     headers,
-                    patience);
+                    timeouts);
             batches.add(retry(call, Routing.of(batch, () -> completedFuture(false)), batch.size(), sender)
                     .thenAccept(parts -> parts.forEach(part -> all[indexes.get(part.index())] = part)));
         }
@@ -301,14 +301,14 @@ final class Requests {
     }
 
     private CompletableFuture<List<Answer>> ask(
-            String node, List<Operation> operations, Map<String, String> headers, Patience patience) {
-        String query = timeout(patience.nanos()) + quorum;
+            String node, List<Operation> operations, Map<String, String> headers, Timeouts timeouts) {
+        String query = timeout(timeouts.nanos()) + quorum;
         Operation first = operations.get(0);
         boolean isAlone = operations.size() == 1 && first.prefersOwnRequest();
         Request request = isAlone ? first.asRequest(query) : Request.batch(query, operations);
         Function<Answer, List<Answer>> splitter = isAlone
                 ? answer -> List.of(first.isPut() ? answer.toPut() : answer)
                 : answer -> answer.split(operations.size());
-        return router.send(node, request, headers, patience, answer -> LateAnswer.split(answer, splitter));
+        return router.send(node, request, headers, timeouts, answer -> LateAnswer.split(answer, splitter));
     }
 }

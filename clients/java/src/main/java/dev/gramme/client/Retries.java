@@ -8,8 +8,8 @@ import dev.gramme.client.routing.Router;
 import dev.gramme.client.transport.Answer;
 import dev.gramme.client.transport.LateAnswer;
 import dev.gramme.client.transport.Operation;
-import dev.gramme.client.transport.Patience;
 import dev.gramme.client.transport.Request;
+import dev.gramme.client.transport.Timeouts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -39,7 +39,7 @@ final class Retries {
          * @param dates see {@link WriteDates#next}; empty unless this is a write that may be hedged
          */
         CompletableFuture<List<Answer>> send(
-                List<Part> open, String node, String dates, Map<String, String> headers, Patience patience);
+                List<Part> open, String node, String dates, Map<String, String> headers, Timeouts timeouts);
     }
 
     /** A request or operation, and its attempts so far. */
@@ -200,12 +200,12 @@ final class Retries {
             return ended(open, List.of(Collections.nCopies(open.size(), Answer.of("", false, noToken))));
         }
         Part first = open.get(0);
-        long patienceNanos = first.attempts.patienceNanos(System.nanoTime());
-        if (patienceNanos <= 0) {
+        long attemptNanos = first.attempts.patienceNanos(System.nanoTime());
+        if (attemptNanos <= 0) {
             return awaitLateAnswers(open);
         }
         order = router.order(routing.path(), routing.copies() != Routing.Copies.READ || parts.size() > 1);
-        long delayNanos = hedgeDelayNanos(patienceNanos);
+        long delayNanos = hedgeDelayNanos(attemptNanos);
         if (routing.copies().needDates()) {
             if (!mayHaveActed(open)) {
                 // If the only URL has just timed out, no copy may reach a node before its deadline.
@@ -214,7 +214,7 @@ final class Retries {
             delayNanos = dates == null ? 0 : delayNanos;
         }
         // The last attempt gets all remaining time, and so does the only node after it has run out of its share.
-        boolean isLast = first.attempts.patienceNanos(System.nanoTime() + patienceNanos) == 0
+        boolean isLast = first.attempts.patienceNanos(System.nanoTime() + attemptNanos) == 0
                 || (order.size() == 1 && first.last.problem("type").equals("urn:gramme:problem:timeout"));
         return new Race(
                         call,
@@ -222,18 +222,18 @@ final class Retries {
                         hedging,
                         routing,
                         open.size(),
-                        senderOf(open, isLast ? Long.MAX_VALUE : patienceNanos),
+                        senderOf(open, isLast ? Long.MAX_VALUE : attemptNanos),
                         late.anyVerdict())
-                .run(first.attempts.node(order), delayNanos, patienceNanos)
+                .run(first.attempts.node(order), delayNanos, attemptNanos)
                 .thenCompose(copies -> ended(open, copies));
     }
 
-    private Race.Sender senderOf(List<Part> open, long patienceNanos) {
+    private Race.Sender senderOf(List<Part> open, long attemptNanos) {
         return (node, maxIdleNanos) -> {
             long nowNanos = System.nanoTime();
             long leftNanos = Math.max(1, open.get(0).attempts.leftNanos(nowNanos));
-            Patience patience = new Patience(Math.min(patienceNanos, leftNanos), leftNanos, maxIdleNanos);
-            return sender.send(open, node, dates == null ? "" : dates.next(nowNanos), headers, patience);
+            Timeouts timeouts = new Timeouts(Math.min(attemptNanos, leftNanos), leftNanos, maxIdleNanos);
+            return sender.send(open, node, dates == null ? "" : dates.next(nowNanos), headers, timeouts);
         };
     }
 
@@ -268,7 +268,7 @@ final class Retries {
             }
         }
         // As in a race, the node that has applied a first copy must hear that there are others.
-        winners.forEach((node, won) -> senderOf(won, Long.MAX_VALUE).send(node, Patience.ANY_CONNECTION));
+        winners.forEach((node, won) -> senderOf(won, Long.MAX_VALUE).send(node, Timeouts.ANY_CONNECTION));
         return rest;
     }
 
@@ -282,7 +282,7 @@ final class Retries {
     }
 
     /** Returns 0 if the attempt is not hedged. */
-    private long hedgeDelayNanos(long patienceNanos) {
+    private long hedgeDelayNanos(long attemptNanos) {
         KnownRing ring = router.ring();
 
         if (!hedging.isEnabled || !routing.copies().areSafeIn(ring) || ring.size() == 1 || restarts >= MAX_RESTARTS) {
@@ -290,7 +290,7 @@ final class Retries {
         }
         long usualNanos = hedging.delayNanos(routing.kind());
         long delayNanos = (usualNanos == 0 && ring.size() > 0 ? FIRST_DELAY_NANOS : usualNanos) << restarts;
-        return delayNanos < patienceNanos / 2 ? delayNanos : 0;
+        return delayNanos < attemptNanos / 2 ? delayNanos : 0;
     }
 
     /** Returns null if the write can't be hedged. A node then has no reason to refuse it as late. */

@@ -28,10 +28,10 @@ final class Lookups {
     private static final long MAX_SHARED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Map<Key, Lookup> open = new ConcurrentHashMap<>();
-    private final long patienceNanos;
+    private final long waitNanos;
 
     Lookups(Duration timeToLive) {
-        patienceNanos = Math.min(timeToLive.toNanos(), MAX_SHARED_NANOS);
+        waitNanos = Math.min(timeToLive.toNanos(), MAX_SHARED_NANOS);
     }
 
     /**
@@ -88,7 +88,7 @@ final class Lookups {
 
         private void appoint(CompletableFuture<Cached> caller) {
             runner = caller;
-            overdueNanos = System.nanoTime() + patienceNanos;
+            overdueNanos = System.nanoTime() + waitNanos;
             timer.complete(false);
             timer = new CompletableFuture<Boolean>().completeOnTimeout(true, MAX_SHARED_NANOS, TimeUnit.NANOSECONDS);
             timer.thenAccept(isOverdue -> {
@@ -109,7 +109,7 @@ final class Lookups {
             if (callers.remove(caller)) {
                 overdueNanos = System.nanoTime();
                 // A run that is merely slow should still fill the cache, and one that hangs must not stay forever.
-                CompletableFuture.delayedExecutor(patienceNanos, TimeUnit.NANOSECONDS, Runnable::run)
+                CompletableFuture.delayedExecutor(waitNanos, TimeUnit.NANOSECONDS, Runnable::run)
                         .execute(this::dropIfDeserted);
             }
         }

@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.client.transport.Answer;
-import dev.gramme.client.transport.Patience;
 import dev.gramme.client.transport.Request;
+import dev.gramme.client.transport.Timeouts;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -49,7 +49,7 @@ final class Address {
     /** Starts a check if one is due, and returns the latest. */
     synchronized CompletableFuture<Boolean> check(NodeRequests anonymous) {
         if (check.isDone() && needsCheck(System.nanoTime())) {
-            check = anonymous.send(url, Request.get("/v1/ring/node"), Map.of(), Patience.of(3 * SECOND), this::checked);
+            check = anonymous.send(url, Request.get("/v1/ring/node"), Map.of(), Timeouts.of(3 * SECOND), this::checked);
         }
         return check;
     }

@@ -4,8 +4,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.gramme.client.transport.Answer;
 import dev.gramme.client.transport.HttpTransport;
-import dev.gramme.client.transport.Patience;
 import dev.gramme.client.transport.Request;
+import dev.gramme.client.transport.Timeouts;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -108,7 +108,7 @@ final class Discovery {
             nextFetchNanos = System.nanoTime() + SECOND;
             Map<String, String> untraced = new HashMap<>(headers);
             untraced.remove("traceparent");
-            fetch = nodes.send(url, Request.get("/v1/ring"), untraced, Patience.of(3 * SECOND), this::fetched);
+            fetch = nodes.send(url, Request.get("/v1/ring"), untraced, Timeouts.of(3 * SECOND), this::fetched);
         }
     }
 

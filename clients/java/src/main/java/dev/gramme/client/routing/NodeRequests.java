@@ -5,8 +5,8 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import dev.gramme.client.transport.Answer;
 import dev.gramme.client.transport.Exchange;
 import dev.gramme.client.transport.HttpTransport;
-import dev.gramme.client.transport.Patience;
 import dev.gramme.client.transport.Request;
+import dev.gramme.client.transport.Timeouts;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +31,11 @@ final class NodeRequests {
 
     /** The result never fails, and cancelling it closes the connection. {@code reader} must not block. */
     <V> CompletableFuture<V> send(
-            String url, Request request, Map<String, String> headers, Patience patience, Function<Answer, V> reader) {
+            String url, Request request, Map<String, String> headers, Timeouts timeouts, Function<Answer, V> reader) {
         nodes.asking(url);
         Exchange exchange;
         try {
-            exchange = transport.send(url, request, ofClient, headers, patience);
+            exchange = transport.send(url, request, ofClient, headers, timeouts);
         } catch (RuntimeException notSent) {
             return completedFuture(reader.apply(Answer.of(url, false, notSent)));
         }

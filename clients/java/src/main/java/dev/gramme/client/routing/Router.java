@@ -2,8 +2,8 @@ package dev.gramme.client.routing;
 
 import dev.gramme.client.transport.Answer;
 import dev.gramme.client.transport.HttpTransport;
-import dev.gramme.client.transport.Patience;
 import dev.gramme.client.transport.Request;
+import dev.gramme.client.transport.Timeouts;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -135,8 +135,8 @@ public final class Router {
 
     /** See {@link NodeRequests#send}. */
     public <V> CompletableFuture<V> send(
-            String url, Request request, Map<String, String> headers, Patience patience, Function<Answer, V> reader) {
-        return requests.send(url, request, headers, patience, answer -> reader.apply(learn(answer, headers)));
+            String url, Request request, Map<String, String> headers, Timeouts timeouts, Function<Answer, V> reader) {
+        return requests.send(url, request, headers, timeouts, answer -> reader.apply(learn(answer, headers)));
     }
 
     private Answer learn(Answer answer, Map<String, String> headers) {

@@ -59,7 +59,7 @@ final class ConnectionPool {
             boolean isTrusted;
             synchronized (this) {
                 connection = idle.pollLast();
-                isTrusted = connection != null && connection.idleNanos() <= exchange.patience.maxIdleNanos();
+                isTrusted = connection != null && connection.idleNanos() <= exchange.timeouts.maxIdleNanos();
                 if (!isTrusted) {
                     waiting.add(exchange);
                 }
@@ -127,21 +127,21 @@ final class ConnectionPool {
             Exchange latest = waiting.getLast();
             Connection connection = new Connection(this, loop);
             all.add(connection);
-            threads.execute(() -> dial(connection, latest.head, latest.patience));
+            threads.execute(() -> dial(connection, latest.head, latest.timeouts));
             recentDials.add(connection);
             dials++;
         }
     }
 
-    private void dial(Connection connection, RequestHead head, Patience patience) {
-        EventLoop.Timer overdue = loop.schedule(Math.min(patience.nanos(), OVERDUE_NANOS), () -> {
+    private void dial(Connection connection, RequestHead head, Timeouts timeouts) {
+        EventLoop.Timer overdue = loop.schedule(Math.min(timeouts.nanos(), OVERDUE_NANOS), () -> {
             addresses.failed(connection.address());
             synchronized (this) {
                 recentDials.remove(connection);
             }
             dialAsNeeded();
         });
-        EventLoop.Timer limit = loop.schedule(Math.max(patience.limitNanos(), MIN_DIAL_NANOS), connection::close);
+        EventLoop.Timer limit = loop.schedule(Math.max(timeouts.limitNanos(), MIN_DIAL_NANOS), connection::close);
         try {
             connection.open(dialer, head);
             release(connection);

@@ -10,22 +10,22 @@ import org.jspecify.annotations.Nullable;
 /** One HTTP request on its way. It ends exactly once, and is never sent after that. Thread-safe. */
 public final class Exchange {
     final Request request;
-    /** Completes within the request's patience, and never fails. */
+    /** Completes within the attempt's timeout, and never fails. */
     public final CompletableFuture<Answer> answer = new CompletableFuture<>();
 
     final RequestHead head;
-    final Patience patience;
+    final Timeouts timeouts;
 
     private final String url;
     private @Nullable Connection connection;
     private @Nullable CompletableFuture<List<Answer>> late;
     private boolean hasEnded;
 
-    Exchange(String url, Request request, RequestHead head, Patience patience) {
+    Exchange(String url, Request request, RequestHead head, Timeouts timeouts) {
         this.url = url;
         this.request = request;
         this.head = head;
-        this.patience = patience;
+        this.timeouts = timeouts;
     }
 
     /** Called just before the first byte is written. Returns false if the exchange has ended already. */
@@ -72,10 +72,10 @@ public final class Exchange {
             fail(new HttpConnectTimeoutException("HTTP connect timed out"));
             return;
         }
-        silent.suspect(patience.nanos() / 2);
+        silent.suspect(timeouts.nanos() / 2);
         HttpTimeoutException timeout = new HttpTimeoutException("request timed out");
         Runnable abandon = () -> fail(timeout);
-        awaited.thenRun(loop.schedule(patience.limitNanos() - patience.nanos(), abandon)::cancel);
+        awaited.thenRun(loop.schedule(timeouts.limitNanos() - timeouts.nanos(), abandon)::cancel);
         answer.complete(Answer.of(url, true, timeout).followedBy(new LateAnswer(awaited, 0, abandon)));
     }
 

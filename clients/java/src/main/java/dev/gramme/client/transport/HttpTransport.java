@@ -24,14 +24,14 @@ public final class HttpTransport {
      * @throws RuntimeException only if nothing was sent
      */
     public Exchange send(
-            String url, Request request, Map<String, String> ofClient, Map<String, String> ofCall, Patience patience) {
+            String url, Request request, Map<String, String> ofClient, Map<String, String> ofCall, Timeouts timeouts) {
         ConnectionPool pool = poolOf(url);
         if (isClosed) {
             throw new IllegalStateException(CLOSED);
         }
         Exchange exchange =
-                new Exchange(url, request, new RequestHead(pool.origin, request, ofClient, ofCall), patience);
-        EventLoop.Timer deadline = loop.schedule(patience.nanos(), () -> exchange.timeOut(loop));
+                new Exchange(url, request, new RequestHead(pool.origin, request, ofClient, ofCall), timeouts);
+        EventLoop.Timer deadline = loop.schedule(timeouts.nanos(), () -> exchange.timeOut(loop));
         exchange.answer.thenRun(deadline::cancel);
         try {
             pool.send(exchange);

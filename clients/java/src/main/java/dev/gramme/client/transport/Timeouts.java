@@ -7,10 +7,10 @@ package dev.gramme.client.transport;
  * @param limitNanos until then, a request that was sent may still get a {@link LateAnswer}
  * @param maxIdleNanos the request takes no connection that has been idle for longer
  */
-public record Patience(long nanos, long limitNanos, long maxIdleNanos) {
+public record Timeouts(long nanos, long limitNanos, long maxIdleNanos) {
     public static final long ANY_CONNECTION = Long.MAX_VALUE;
 
-    public static Patience of(long nanos) {
-        return new Patience(nanos, nanos, ANY_CONNECTION);
+    public static Timeouts of(long nanos) {
+        return new Timeouts(nanos, nanos, ANY_CONNECTION);
     }
 }
