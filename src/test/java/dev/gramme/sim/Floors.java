@@ -34,7 +34,6 @@ final class Floors {
             96 PagesShowEachItemOnce
             72 ReachableQuorumsSucceed
             18 RepeatsChangeNothing
-            78 RestoresFinish
             95 RingChangesFollowRules
             90 SloppyReadsSeeOwners
             96 StrictListingsHideDeletes

@@ -208,7 +208,7 @@ final class PlaneComponents {
         this.backupReader =
                 new BackupReader(self, store, merkleTrees, hints, incompletePartitions, purge, snapshot, backupBudget);
         AbsenceCheck absenceCheck = new AbsenceCheck(self, replica, requests);
-        this.restoreOperation = new RestoreOperation(replica, coordinator, absenceCheck);
+        this.restoreOperation = new RestoreOperation(replica, coordinator, absenceCheck, settings.maxRequestsPerLoop());
         this.explainOperation = new ExplainOperation(self, replica, requests);
 
         // The outbox and its consumers.

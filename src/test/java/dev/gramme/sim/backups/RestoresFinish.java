@@ -6,8 +6,6 @@ import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.history.Excuse;
-import dev.gramme.sim.scenario.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -106,14 +104,11 @@ public final class RestoresFinish {
             isRunning = false;
             detail = result.detail();
             endedNanos = timeline.nowNanos();
-            // A node reads the keys of a page side by side, and a tiny queue never has room for them.
-            boolean isExcused =
-                    result.ending() == Ending.OVERLOADED && cluster.scenario().has(Feature.TINY_QUEUES);
-            mustRunAgain = !isExcused && result.ending() != Ending.FINISHED && result.ending() != Ending.REFUSED;
+            mustRunAgain = result.ending() == Ending.FAILED;
             if (mustRunAgain) {
                 timeline.after(RERUN_NANOS, this::runDuringFaults);
-            } else if (result.ending() != Ending.REFUSED) {
-                cluster.history().tally().judges(RestoresFinish.class, isExcused ? Excuse.OVERLOADED : null);
+            } else if (result.ending() == Ending.FINISHED) {
+                cluster.history().tally().judged(RestoresFinish.class);
             }
         }
     }

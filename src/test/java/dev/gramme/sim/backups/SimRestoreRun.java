@@ -1,7 +1,6 @@
 package dev.gramme.sim.backups;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.request.Failure;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.PartitionChoice;
@@ -35,9 +34,7 @@ final class SimRestoreRun {
         /** The backup does not fit the buckets. Another run would not help. */
         REFUSED,
         /** The command tells the operator to run it again. */
-        FAILED,
-        /** It has failed after a node refused a page as overloaded. */
-        OVERLOADED
+        FAILED
     }
 
     record Result(Ending ending, String detail) {}
@@ -54,7 +51,6 @@ final class SimRestoreRun {
     private final Consumer<Result> done;
     private final List<Page> pages = new ArrayList<>();
     private int openPages;
-    private boolean wasOverloaded;
     private boolean isOver;
 
     /** @param pauseNanos the mean pause before each page. A large restore is slow, so purges and faults overtake it */
@@ -164,7 +160,6 @@ final class SimRestoreRun {
 
     /** @param outcome null if no answer has come */
     private void answered(Page page, boolean isCheck, long beganNanos, @Nullable RestoreOutcome outcome) {
-        wasOverloaded |= outcome != null && outcome.failure() == Failure.OVERLOADED;
         boolean mayPass = outcome == null
                 || (outcome.failure() != null && !outcome.failure().isSameEverywhere());
         if (outcome != null && outcome.isRestored()) {
@@ -173,7 +168,7 @@ final class SimRestoreRun {
             timeline.after(RETRY_NANOS, () -> send(page, isCheck, beganNanos));
         } else {
             end(
-                    wasOverloaded ? Ending.OVERLOADED : Ending.FAILED,
+                    Ending.FAILED,
                     "partition " + page.partition + (isCheck ? " can't be read back: " : " can't be restored: ")
                             + (outcome == null ? "no answer" : outcome.detail()));
         }

@@ -111,6 +111,7 @@ public final class RestoreOperation {
     private final BackupRestore backupRestore;
     private final Coordinator coordinator;
     private final AbsenceCheck absenceCheck;
+    private final int maxInFlight;
     /** Bounded by the limit on the memory for request bodies. */
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
@@ -118,7 +119,9 @@ public final class RestoreOperation {
     private int inFlight;
     private long bytesInFlight;
 
-    public RestoreOperation(Replica replica, Coordinator coordinator, AbsenceCheck absenceCheck) {
+    /** @param maxRequests the coordinator's limit. A page that exceeded it would be refused on every attempt */
+    public RestoreOperation(Replica replica, Coordinator coordinator, AbsenceCheck absenceCheck, int maxRequests) {
+        this.maxInFlight = Math.clamp(maxRequests / 2, 1, MAX_IN_FLIGHT);
         this.replica = replica;
         this.backupRestore = replica.backupRestore();
         this.coordinator = coordinator;
@@ -318,7 +321,7 @@ public final class RestoreOperation {
      * thread that must not wait for the disk.
      */
     public void tick(EventContext context) {
-        for (int room = MAX_IN_FLIGHT - inFlight;
+        for (int room = maxInFlight - inFlight;
                 room > 0 && bytesInFlight < MAX_BYTES_IN_FLIGHT && !waiting.isEmpty(); ) {
             Waiting next = waiting.remove();
             if (!next.page.isAnswered) {
