@@ -25,8 +25,11 @@ public final class DocumentsExpireWhole implements Checker {
         for (Documents.Shown shown : history.documents().shown()) {
             List<DocumentChange> changes =
                     history.documents().changesOf(shown.read().key());
-            if (changes.stream().allMatch(DocumentsExpireWhole::expires) && showsImmortal(shown.read())) {
-                found.add(shown.read().describe() + " shows a document that never expires: " + shown.content());
+            if (changes.stream().allMatch(DocumentsExpireWhole::expires)) {
+                history.tally().judged(getClass(), changes.isEmpty() ? 0 : 1);
+                if (showsImmortal(shown.read())) {
+                    found.add(shown.read().describe() + " shows a document that never expires: " + shown.content());
+                }
             }
             if (changes.isEmpty() || changes.getFirst().kind() != Kind.PUT) {
                 continue;
