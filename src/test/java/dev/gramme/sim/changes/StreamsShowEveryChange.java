@@ -23,6 +23,7 @@ import dev.gramme.protocol.message.Shard;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.scenario.Feature;
@@ -35,6 +36,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -73,6 +75,9 @@ public final class StreamsShowEveryChange {
     private final Set<Bytes> inChains = new HashSet<>();
     private final List<String> findings = new ArrayList<>();
     private final Set<Shard> closed = new HashSet<>();
+
+    /** The keys whose copies differed in the latest comparison, with an excuse. */
+    private final Set<Key> excusedCopies = new HashSet<>();
 
     private int shardsToClose;
     private long endNanos = Long.MAX_VALUE;
@@ -129,13 +134,13 @@ public final class StreamsShowEveryChange {
     void gone(Shard shard, ChangesOutcome.Gone gone) {
         if (isHeadLost && ++refusals <= MAX_REFUSALS) {
             excuseWritesSoFar(shard);
-        } else if (judges()) {
+        } else if (judges(key -> isPageOf(shard, key))) {
             findings.add("a reader was told that " + gone.detail());
         }
     }
 
     void received(ChangesOutcome.Event event, long askedNanos) {
-        if (!judges()) {
+        if (!judges(key -> isPageOf(event.at().shard(), key) || (isStrong && key.equals(event.key())))) {
             return;
         }
         GetOutcome.Read value = Objects.requireNonNull(event.value());
@@ -185,10 +190,17 @@ public final class StreamsShowEveryChange {
     }
 
     /** The order of a stream is kept in strong keys. */
-    private boolean judges() {
+    private boolean judges(Predicate<Key> needed) {
         return cluster.history()
                 .tally()
-                .judges(getClass(), cluster.history().losses().excuseForStrongBuckets(ChangeStream.PAGES, bucket));
+                .judges(getClass(), cluster.history().losses().excuseForStrongKeys(needed));
+    }
+
+    /** Whether the key is the shard's head, or the copy of one of its pages. */
+    private static boolean isPageOf(Shard shard, Key key) {
+        return key.bucket().equals(ChangeStream.PAGES)
+                && (key.fullName().key().text() + '/')
+                        .startsWith(shard.head().fullName().key().text() + '/');
     }
 
     private int copiesOf(Acknowledged write) {
@@ -210,7 +222,8 @@ public final class StreamsShowEveryChange {
 
     /** Runs the healed cluster until the copy equals the bucket, or the time is up. */
     List<String> await() {
-        if (!judges()) {
+        if (!judges(
+                key -> key.bucket().equals(ChangeStream.PAGES) || key.bucket().equals(bucket))) {
             return findings;
         }
         long deadline = cluster.timeline().nowNanos() + LIMIT_NANOS;
@@ -221,6 +234,7 @@ public final class StreamsShowEveryChange {
                 && findings.isEmpty()
                 && cluster.timeline().nowNanos() < deadline);
         findings.addAll(differences);
+        excusedCopies.forEach(key -> cluster.history().tally().excused(getClass(), Excuse.COPIES_LOST));
         return findings;
     }
 
@@ -252,6 +266,7 @@ public final class StreamsShowEveryChange {
     private List<String> differences() {
         Map<Key, GetOutcome> bucket = readBucket();
         List<String> differences = new ArrayList<>();
+        excusedCopies.clear();
         if (closed.size() != shardsToClose) {
             differences.add(closed.size() + " shards are closed, instead of " + shardsToClose);
         }
@@ -273,8 +288,13 @@ public final class StreamsShowEveryChange {
             copied = new GetOutcome.Read(shown, read.atMillis(), null, 0, copied.replicaState(), PurgeFence.NONE);
         }
         boolean hasAllWrites = !isHeadLost && shardsToClose == 0;
-        if (hasAllWrites && !contents(copied).equals(contents(read)) && !isExcused(key, copied, read)) {
-            differences.add("the copy of " + key + " has " + copied.versions() + ", and the bucket " + read.versions());
+        if (hasAllWrites && !contents(copied).equals(contents(read))) {
+            if (isExcused(key, copied, read)) {
+                excusedCopies.add(key);
+            } else {
+                differences.add(
+                        "the copy of " + key + " has " + copied.versions() + ", and the bucket " + read.versions());
+            }
         }
         for (Acknowledged write : writesOf(key)) {
             boolean isDue = write.sentNanos > excusedNanos[cluster.partitionOf(key) % excusedNanos.length]

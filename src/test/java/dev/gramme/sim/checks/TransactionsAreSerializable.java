@@ -2,6 +2,7 @@ package dev.gramme.sim.checks;
 
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.history.Tally;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -15,7 +16,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +47,7 @@ public final class TransactionsAreSerializable {
         private final String name;
         private final Set<String> written;
         private final long invokedNanos;
+        private final long soundSinceNanos;
         private long answeredNanos = Long.MAX_VALUE;
         private int openAttempts;
         private boolean isPlainRead;
@@ -53,10 +56,11 @@ public final class TransactionsAreSerializable {
         /** The versions that it has written, and for all other accounts those that it has read. */
         private @Nullable SortedMap<String, Long> versions;
 
-        private Operation(String name, Set<String> written, long invokedNanos) {
+        private Operation(String name, Set<String> written, long invokedNanos, long soundSinceNanos) {
             this.name = name;
             this.written = written;
             this.invokedNanos = invokedNanos;
+            this.soundSinceNanos = soundSinceNanos;
         }
 
         private boolean writes(String account) {
@@ -72,22 +76,31 @@ public final class TransactionsAreSerializable {
 
     private final List<Operation> operations = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
-    private final BooleanSupplier areVotesLost;
+    private final LongSupplier soundSinceNanos;
     private final Tally tally;
 
     public TransactionsAreSerializable() {
-        this(() -> false, new Tally());
+        this(() -> 0, new Tally());
     }
 
-    /** @param areVotesLost once that is so, further answers prove nothing */
-    public TransactionsAreSerializable(BooleanSupplier areVotesLost, Tally tally) {
-        this.areVotesLost = areVotesLost;
+    /**
+     * @param soundSinceNanos see {@link Losses#soundSinceNanos}. Versions may go back when votes are lost, so only
+     *     the operations between two losses are compared with each other
+     */
+    public TransactionsAreSerializable(LongSupplier soundSinceNanos, Tally tally) {
+        this.soundSinceNanos = soundSinceNanos;
         this.tally = tally;
     }
 
     /** @param written the accounts that it writes if it commits */
     public synchronized Operation begin(String name, Collection<String> written, long nowNanos) {
-        Operation operation = new Operation(name, new TreeSet<>(written), nowNanos);
+        long sinceNanos = soundSinceNanos.getAsLong();
+        // A plain read is recorded only when it ends, and may have begun before the accounts had recovered.
+        Operation operation = new Operation(
+                name,
+                new TreeSet<>(written),
+                nowNanos,
+                sinceNanos > 0 && nowNanos < sinceNanos ? Losses.NEVER : sinceNanos);
         operations.add(operation);
         return operation;
     }
@@ -98,13 +111,17 @@ public final class TransactionsAreSerializable {
 
     /** An attempt has certainly had no effect. */
     public synchronized void failed(Operation operation) {
-        operation.openAttempts -= areVotesLost.getAsBoolean() ? 0 : 1;
+        operation.openAttempts -= isSound(operation) ? 1 : 0;
+    }
+
+    private boolean isSound(Operation operation) {
+        return operation.soundSinceNanos != Losses.NEVER && operation.soundSinceNanos == soundSinceNanos.getAsLong();
     }
 
     /** @param versions as far as the answer shows them */
     public synchronized void decided(
             Operation operation, boolean isCommitted, SortedMap<String, Long> versions, long nowNanos) {
-        if (!tally.judges(getClass(), areVotesLost.getAsBoolean() ? Excuse.COPIES_LOST : null)) {
+        if (!tally.judges(getClass(), isSound(operation) ? null : Excuse.COPIES_LOST)) {
             return;
         }
         if (operation.versions == null) {
@@ -130,8 +147,9 @@ public final class TransactionsAreSerializable {
         }
     }
 
+    /** Ignores the finding if votes were ever lost, which may have left half of a transfer behind. */
     public synchronized void report(String finding) {
-        if (!areVotesLost.getAsBoolean()) {
+        if (soundSinceNanos.getAsLong() == 0) {
             findings.add(finding);
         }
     }
@@ -143,8 +161,15 @@ public final class TransactionsAreSerializable {
     }
 
     public synchronized List<String> violations() {
-        List<Operation> decided =
-                operations.stream().filter(each -> each.versions != null).toList();
+        operations.stream()
+                .filter(each -> each.versions != null)
+                .collect(Collectors.groupingBy(each -> each.soundSinceNanos, TreeMap::new, Collectors.toList()))
+                .values()
+                .forEach(this::check);
+        return List.copyOf(findings);
+    }
+
+    private void check(List<Operation> decided) {
         SortedMap<String, List<Operation>> byAccount = new TreeMap<>();
         decided.forEach(each -> each.versions
                 .keySet()
@@ -154,7 +179,6 @@ public final class TransactionsAreSerializable {
         Map<Operation, List<Operation>> followers = new IdentityHashMap<>();
         byAccount.forEach((account, users) -> order(account, users, followers));
         findCycle(decided.stream().filter(each -> !each.isPlainRead).toList(), followers);
-        return List.copyOf(findings);
     }
 
     /**
@@ -192,7 +216,7 @@ public final class TransactionsAreSerializable {
         long unknown = operations.stream()
                 .filter(each -> each.versions == null && each.openAttempts > 0 && each.written.contains(account))
                 .count();
-        if (users.getLast().versions.get(account) > writes + unknown) {
+        if (users.getLast().soundSinceNanos == 0 && users.getLast().versions.get(account) > writes + unknown) {
             findings.add(account + " had at most " + (writes + unknown) + " writes, but " + users.getLast());
         }
     }

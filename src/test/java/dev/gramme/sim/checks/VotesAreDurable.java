@@ -36,8 +36,7 @@ public final class VotesAreDurable extends LiveChecker {
         } else if (message instanceof Vote vote && vote.isGranted()) {
             Request request = requests.get(new RequestId(to, vote.id()));
             Key key = request.key();
-            boolean mayBeSetAside =
-                    cluster.history().losses().nodesWith(Losses.Kind.SILENT, request.nanos(), nowNanos()) > 0;
+            boolean mayBeSetAside = cluster.history().losses().hasHad(from, Losses.Kind.SILENT, request.nanos());
             VersionSet durable = cluster.node(from).disk().durable().state(key);
             // A node that gives the partition away may have dropped it in the same fsync.
             boolean isOwner = cluster.rings().settled().owns(from, cluster.partitionOf(key));

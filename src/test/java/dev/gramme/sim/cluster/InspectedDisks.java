@@ -3,6 +3,9 @@ package dev.gramme.sim.cluster;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Losses;
 import java.util.SortedMap;
@@ -28,5 +31,31 @@ record InspectedDisks(SimCluster cluster) implements Losses.Disks {
     @Override
     public boolean hasOwnedSince(NodeId node, Key key, long nanos) {
         return cluster.rings().since(nanos).allMatch(ring -> ring.owns(node, cluster.partitionOf(key)));
+    }
+
+    @Override
+    public boolean agreeOn(Key key) {
+        Ring ring = cluster.rings().settled();
+        // A backup or a removed member may bring a lost version back at any time.
+        if (cluster.scenario().has(Fault.RESTORE_BACKUP)
+                || !cluster.history().losses().removed().isEmpty()
+                || cluster.serving().stream().anyMatch(any -> any.topology().target() != null)) {
+            return false;
+        }
+        int partition = cluster.partitionOf(key);
+        VersionSet agreed =
+                cluster.node(ring.owners(partition).getFirst()).disk().durable().state(key);
+        for (SimNode node : cluster.nodes()) {
+            boolean isOwner = ring.owns(node.id(), partition);
+            VersionSet expected = isOwner ? agreed : VersionSet.EMPTY;
+            if (!node.disk().durable().state(key).equals(expected)
+                    || !node.disk().visible().state(key).equals(expected)
+                    || (isOwner
+                            && (!node.isUp()
+                                    || node.disk().incompletePartitions().isIncomplete(partition)))) {
+                return false;
+            }
+        }
+        return Register.of(agreed).lock() == null;
     }
 }

@@ -1,6 +1,10 @@
 package dev.gramme.sim.history;
 
-/** The reasons for which a checker may pass over one operation. Each is an exception that the manual states. */
+/**
+ * The reasons for which a checker may pass over one operation. Those up to {@link #OLDER_MEMBER} are exceptions to a
+ * promise, which {@code guarantees.md} or {@code rare-cases.md} states unless another page is named. The others say
+ * why a request need not succeed ({@code torture.md}).
+ */
 public enum Excuse {
     /** Two disks, all replicas, a site or half of a strong key's owners were lost, or a rollback had no witness. */
     COPIES_LOST,
@@ -20,7 +24,10 @@ public enum Excuse {
     SLOPPY_QUORUM,
     /** A key recognises only its latest resent writes, and a document's network partition must heal in time. */
     MEMORY_EXCEEDED,
-    /** A put of a document hides other changes until its node has received all that its client had read. */
+    /**
+     * A put of a document hides other changes until its node has received all that its client had read
+     * ({@code merging-documents.md}).
+     */
     UNINFORMED_WRITE,
     /** A put whose node lacked some of what its client had read leaves the lists as the client had read them. */
     LIST_REWRITTEN,
@@ -36,7 +43,7 @@ public enum Excuse {
     REPLACED_AS_EXPIRED,
     /** Cut-off members take unordered writes, and serve a deleted table if they form a quorum. */
     CATALOGUE_MISSED,
-    /** The promise holds only once all members are upgraded. */
+    /** The promise holds only once all members are upgraded ({@code upgrade.md}). */
     OLDER_MEMBER,
     /** A node that the request needed was down or paused. */
     NODE_DOWN,
@@ -46,7 +53,7 @@ public enum Excuse {
     MESSAGE_LOST,
     /** A disk that the request needed was slow or failing. */
     DISK_SLOW,
-    /** A disk that the request needed was full or unreadable. */
+    /** A disk that the request needed was full or unreadable, or had no byte left for an acknowledged property. */
     DISK_REFUSES,
     /** An owner that the request needed was still rebuilding or checking its replica. */
     COPY_INCOMPLETE,
@@ -56,12 +63,12 @@ public enum Excuse {
     NOT_IN_RING,
     /** The deadline left no time to try the hindered nodes first. */
     DEADLINE_TOO_SHORT,
-    /** Queues were so short that a node could refuse any request. */
+    /** The queue of a node that the request needed was full ({@code bounds.md}). */
     OVERLOADED,
-    /** The store refused the write itself, such as the late duplicate of a hedged one. */
+    /** The store refused the write as invalid. {@code ValidWritesAreAccepted} judges whether it was. */
     WRITE_REFUSED,
     /** The deadline left no time for the pauses of rival proposers. */
     PROPOSERS_COMPETED,
-    /** Half of a strong key's owners could not vote. */
+    /** Half of a strong key's owners are destroyed, so the others can't settle on one ballot. */
     NO_MAJORITY
 }

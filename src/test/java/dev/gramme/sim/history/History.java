@@ -121,6 +121,10 @@ public final class History {
 
     public void add(Key key, StrongOperation operation) {
         strongOperations.computeIfAbsent(key, k -> new ArrayList<>()).add(operation);
+        // A page is added only when it arrives, but a write as it begins.
+        if (operation.kind() != StrongOperation.Kind.READ) {
+            losses().inspectVotes(key, operation.invokedNanos());
+        }
     }
 
     public SortedMap<Key, List<StrongOperation>> strongOperations() {

@@ -4,7 +4,9 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -16,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The failures in which nodes may have lost data, and the operations that they excuse. */
 public final class Losses {
+    public static final long NEVER = Long.MAX_VALUE;
+
     /** A way in which a node loses data. */
     public enum Kind {
         /** The process crashed before it had fsynced its last writes. */
@@ -40,6 +44,9 @@ public final class Losses {
         SortedMap<NodeId, Holdings> ofOwners();
 
         boolean hasOwnedSince(NodeId node, Key key, long nanos);
+
+        /** Whether the owners of a strong key agree on it, and no other copy is left that could change that. */
+        boolean agreeOn(Key key);
     }
 
     /**
@@ -63,6 +70,10 @@ public final class Losses {
     private final List<Loss> losses = new ArrayList<>();
 
     private final List<LostVotes> lostVotes = new ArrayList<>();
+
+    /** When the owners of a key were first seen to agree after the latest loss of votes. */
+    private final Map<Key, Long> agreedNanos = new HashMap<>();
+
     private final List<MissedPurge> missedPurges = new ArrayList<>();
     private final Rollbacks rollbacks = new Rollbacks(this::recordLostVotes);
     private @Nullable Disks disks;
@@ -255,15 +266,47 @@ public final class Losses {
                 .min();
     }
 
+    /** Looks whether a key has recovered from its lost votes, unless that is known. */
+    public void inspectVotes(Key key, long nowNanos) {
+        inspectVotes(key, Holdings.withKey(key), nowNanos);
+    }
+
+    /** The same for a key that also depends on those of these {@code holders}. */
+    public void inspectVotes(Key key, Predicate<Holdings> holders, long nowNanos) {
+        if (soundSinceNanos(key, holders) == NEVER && disks != null && disks.agreeOn(key)) {
+            agreedNanos.put(key, nowNanos);
+        }
+    }
+
+    /**
+     * Returns since when a strong key has its guarantees: 0 if it has lost no votes, and {@link #NEVER} until its
+     * owners have been {@linkplain #inspectVotes seen} to agree again. They may agree on any of its earlier values.
+     */
+    public long soundSinceNanos(Key key) {
+        return soundSinceNanos(key, Holdings.withKey(key));
+    }
+
+    public long soundSinceNanos(Key key, Predicate<Holdings> holders) {
+        long agreed = agreedNanos.getOrDefault(key, 0L);
+        // A loss of unknown keys goes on for an unknown time, such as a whole ring change.
+        return lostVotes.stream()
+                .filter(loss -> holders.test(loss.keys))
+                .mapToLong(loss -> loss.atNanos < agreed && !loss.keys.equals(Holdings.UNKNOWN) ? agreed : NEVER)
+                .max()
+                .orElse(0);
+    }
+
     public @Nullable Excuse excuseForStrongKey(Key key) {
         return votesLostNanos(key).isPresent() ? Excuse.COPIES_LOST : null;
     }
 
     /** For an operation that may rest on any key of these buckets. */
     public @Nullable Excuse excuseForStrongBuckets(String... buckets) {
-        Predicate<Holdings> holders =
-                Holdings.withAnyKey(key -> List.of(buckets).contains(key.bucket()));
-        return lostVotes.stream().map(LostVotes::keys).anyMatch(holders) ? Excuse.COPIES_LOST : null;
+        return excuseForStrongKeys(key -> List.of(buckets).contains(key.bucket()));
+    }
+
+    public @Nullable Excuse excuseForStrongKeys(Predicate<Key> keys) {
+        return lostVotes.stream().map(LostVotes::keys).anyMatch(Holdings.withAnyKey(keys)) ? Excuse.COPIES_LOST : null;
     }
 
     /** Returns the nodes that have ever been removed by force. */
@@ -278,6 +321,11 @@ public final class Losses {
     /** Whether the node has ever lost durable data, or its place in the ring. */
     public boolean hasLostData(NodeId node) {
         return losses.stream().anyMatch(loss -> loss.node.equals(node) && loss.kind != Kind.UNSYNCED_WRITES);
+    }
+
+    public boolean hasHad(NodeId node, Kind kind, long sinceNanos) {
+        return losses.stream()
+                .anyMatch(loss -> loss.node.equals(node) && loss.kind == kind && loss.atNanos >= sinceNanos);
     }
 
     public boolean anyDiskLost() {

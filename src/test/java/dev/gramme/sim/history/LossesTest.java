@@ -65,6 +65,20 @@ class LossesTest {
         assertThat(losses.excuseForStrongKey(Key.of("b", "other"))).isNull();
     }
 
+    @Test
+    void a_key_is_sound_from_when_its_owners_agree_until_it_loses_votes_again() {
+        losses.inspectDisksWith(new OtherOwner(true));
+        losses.recordLostVotes(HELD, 10);
+        assertThat(losses.soundSinceNanos(KEY)).isEqualTo(Losses.NEVER);
+
+        losses.inspectVotes(KEY, 11);
+        losses.inspectVotes(KEY, 12);
+        assertThat(losses.soundSinceNanos(KEY)).isEqualTo(11);
+
+        losses.recordLostVotes(HELD, 13);
+        assertThat(losses.soundSinceNanos(KEY)).isEqualTo(Losses.NEVER);
+    }
+
     private record OtherOwner(boolean staysOwner) implements Losses.Disks {
         @Override
         public Holdings heldBy(NodeId node) {
@@ -79,6 +93,11 @@ class LossesTest {
         @Override
         public boolean hasOwnedSince(NodeId node, Key key, long nanos) {
             return staysOwner;
+        }
+
+        @Override
+        public boolean agreeOn(Key key) {
+            return true;
         }
     }
 

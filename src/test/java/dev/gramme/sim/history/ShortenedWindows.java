@@ -57,6 +57,12 @@ public final class ShortenedWindows {
         }
     }
 
+    /** Whether a duplicate of the write may have been in flight at a node at that time, or later. */
+    public boolean mayBeInFlightSince(Key key, String idempotencyKey, long nanos) {
+        Long deadlineNanos = lastDeadlines.get(new Name(key, Bytes.utf8(idempotencyKey)));
+        return deadlineNanos == null || deadlineNanos + WAITING_NANOS >= nanos;
+    }
+
     /** Returns why the key may have forgotten the write before its last duplicate came; else null. */
     public @Nullable Excuse excuse(Key key, String idempotencyKey) {
         Name name = new Name(key, Bytes.utf8(idempotencyKey));

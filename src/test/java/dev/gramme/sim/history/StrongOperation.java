@@ -142,6 +142,19 @@ public final class StrongOperation {
         return Optional.of(known);
     }
 
+    /** Whether the value after it is known without any earlier operation. */
+    public boolean hasReplacedValue() {
+        return result == Result.DONE && (kind == Kind.PUT || kind == Kind.DELETE);
+    }
+
+    /** Returns this write without its claims about the value before it. */
+    public StrongOperation withoutPast() {
+        StrongOperation first = new StrongOperation(name, kind, Condition.NONE, invokedNanos);
+        first.sent();
+        first.answered(result, null, endedNanos);
+        return first;
+    }
+
     /** Returns this write with only its first result, and a second duplicate that may act until about that time. */
     public List<StrongOperation> actingTwice(long untilNanos) {
         StrongOperation first = new StrongOperation(name, kind, condition, invokedNanos);
@@ -210,7 +223,7 @@ public final class StrongOperation {
         return invokedNanos;
     }
 
-    long endedNanos() {
+    public long endedNanos() {
         return endedNanos;
     }
 

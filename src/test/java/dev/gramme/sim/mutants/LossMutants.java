@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -90,16 +91,48 @@ final class LossMutants {
         private void spreadLoss(SimNode lost) {
             SimCluster cluster = lost.cluster();
             IntStream.range(0, cluster.partitions())
-                    .filter(partition -> cluster.rings().settled().owns(lost.id(), partition))
+                    .filter(partition -> spreadsTo(partition, lost))
                     .forEach(partition -> cluster.nodes().forEach(node -> forget(node, partition)));
+        }
+
+        boolean spreadsTo(int partition, SimNode lost) {
+            return lost.cluster().rings().settled().owns(lost.id(), partition);
+        }
+
+        boolean forgets(Key key, SimCluster cluster) {
+            return buckets.test(key.bucket());
         }
 
         private void forget(SimNode node, int partition) {
             List<KeyDigest> forgotten = node.disk().visible().partition(partition).entrySet().stream()
-                    .filter(state -> buckets.test(state.getKey().bucket()))
+                    .filter(state -> forgets(state.getKey(), node.cluster()))
                     .map(state -> new KeyDigest(state.getKey(), StateDigest.of(state.getValue())))
                     .toList();
             node.disk().append(List.of(new Mutation.Purge(partition, PurgeFence.NONE, forgotten)), () -> {}, () -> {});
+        }
+    }
+
+    /** Long after a rollback, all owners forget the strong keys whose votes it had undone. */
+    static final class ForgetsRecoveredKeys extends ForgetsKeysAfterLoss {
+        ForgetsRecoveredKeys(String bucket) {
+            super(bucket::equals, 8);
+        }
+
+        @Override
+        boolean forgets(Key key, SimCluster cluster) {
+            return super.forgets(key, cluster) && cluster.history().losses().excuseForStrongKey(key) != null;
+        }
+    }
+
+    /** Once a rollback has undone pages of one shard, the owners of the other shards forget theirs too. */
+    static final class ForgetsPagesOfOtherShards extends ForgetsKeysAfterLoss {
+        ForgetsPagesOfOtherShards() {
+            super(ChangeStream.PAGES::equals, 4);
+        }
+
+        @Override
+        boolean spreadsTo(int partition, SimNode lost) {
+            return lost.cluster().history().losses().excuseForStrongBuckets(ChangeStream.PAGES) != null;
         }
     }
 

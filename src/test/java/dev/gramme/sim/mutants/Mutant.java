@@ -3,6 +3,7 @@ package dev.gramme.sim.mutants;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.backups.RestoresFinish;
@@ -492,6 +493,22 @@ enum Mutant {
             "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             StrongKeysAreLinearizable.class,
             () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.STRONG::equals, 6)),
+    FORGETS_RECOVERED_KEYS(
+            "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            StrongKeysAreLinearizable.class,
+            () -> new LossMutants.ForgetsRecoveredKeys(Bucket.STRONG)),
+    FORGETS_RECOVERED_ACCOUNTS(
+            "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + TRANSACTIONS",
+            TransactionsAreSerializable.class,
+            () -> new LossMutants.ForgetsRecoveredKeys(Bucket.STRONG)),
+    FORGETS_RECOVERED_ITEMS(
+            "indexes + RESTORE_ALL_SNAPSHOTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + 18 seconds",
+            LocalIndexesAreConsistent.class,
+            () -> new LossMutants.ForgetsRecoveredKeys(Bucket.indexed(ConflictPolicy.STRONG))),
+    FORGETS_PAGES_OF_OTHER_SHARDS(
+            "a snapshot with a late witness + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + FEW_CLIENTS + STREAMS + 4 nodes",
+            StreamsShowEveryChange.class,
+            LossMutants.ForgetsPagesOfOtherShards::new),
     FORGETS_WHAT_SNAPSHOTS_HAVE(
             "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             AcknowledgedWritesSurvive.class,

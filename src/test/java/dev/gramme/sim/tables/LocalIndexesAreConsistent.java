@@ -25,6 +25,7 @@ import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,11 +51,13 @@ public final class LocalIndexesAreConsistent {
         /** Null for a delete. */
         private final @Nullable FullName position;
 
+        private final String idempotencyKey;
         private final long sentNanos;
         private long acknowledgedNanos = Long.MAX_VALUE;
 
-        Write(@Nullable FullName position, long sentNanos) {
+        Write(@Nullable FullName position, String idempotencyKey, long sentNanos) {
             this.position = position;
+            this.idempotencyKey = idempotencyKey;
             this.sentNanos = sentNanos;
         }
     }
@@ -111,25 +114,27 @@ public final class LocalIndexesAreConsistent {
         FullName name = new FullName(KEY, Bytes.utf8("item" + random.below(ITEMS)));
         boolean isDelete = random.chance(0.15);
         Item item = isDelete ? Item.EMPTY : Item.EMPTY.with(PRICE, ItemWrites.number(random.below(PRICES)));
-        Write write = new Write(ItemPositions.of(name, item, PRICE), timeline.nowNanos());
         List<Write> ofItem = writes.computeIfAbsent(name, first -> new ArrayList<>());
+        Write write =
+                new Write(ItemPositions.of(name, item, PRICE), name + "-" + (ofItem.size() + 1), timeline.nowNanos());
         ofItem.add(write);
+        cluster.history().losses().inspectVotes(keyOf(name), timeline.nowNanos());
         Content content = (isDelete
                         ? Content.delete()
                         : Content.value(StoredItems.encode(item), StoredItems.CONTENT_TYPE))
-                .withIdempotencyKey(Bytes.utf8(name + "-" + ofItem.size()));
+                .withIdempotencyKey(Bytes.utf8(write.idempotencyKey));
         PutCommand put = new PutCommand(
-                Key.of(BUCKET, name, cluster.partitions()),
-                CausalContext.EMPTY,
-                0,
-                content,
-                RequestOptions.DEFAULT.withTimeoutMillis(1_000));
+                keyOf(name), CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT.withTimeoutMillis(1_000));
         process.put(put.withMode(Preconditions.NONE), outcome -> {
             if (outcome instanceof PutOutcome.Written) {
                 write.acknowledgedNanos = timeline.nowNanos();
             }
             timeline.after(1, this::list);
         });
+    }
+
+    private Key keyOf(FullName name) {
+        return Key.of(BUCKET, name, cluster.partitions());
     }
 
     private void list() {
@@ -162,13 +167,22 @@ public final class LocalIndexesAreConsistent {
         if (!shown.equals(shown.stream().filter(isCovered).sorted(range.order()).toList())) {
             violations.add("the page from " + beganNanos + " ns is out of order or out of range: " + shown);
         }
-        if (!cluster.history()
-                .tally()
-                .judges(getClass(), cluster.history().losses().excuseForStrongBuckets(BUCKET))) {
-            return;
-        }
         writes.forEach((name, ofItem) -> {
+            long soundNanos = cluster.history().losses().soundSinceNanos(keyOf(name));
+            boolean isKnown = soundNanos == 0
+                    || ofItem.stream()
+                            .anyMatch(write -> write.sentNanos >= soundNanos && write.acknowledgedNanos < beganNanos);
+            if (!cluster.history().tally().judges(getClass(), isKnown ? null : Excuse.COPIES_LOST)) {
+                return;
+            }
             List<@Nullable FullName> possible = possiblePositions(ofItem, beganNanos);
+            // An item that has lost votes may have forgotten an earlier write, whose duplicate then acts again.
+            ofItem.stream()
+                    .filter(write -> write.sentNanos < soundNanos
+                            && cluster.history()
+                                    .shortenedWindows()
+                                    .mayBeInFlightSince(keyOf(name), write.idempotencyKey, soundNanos))
+                    .forEach(write -> possible.add(write.position));
             List<FullName> found = shown.stream()
                     .filter(position -> ItemPositions.nameAt(position).equals(name))
                     .toList();

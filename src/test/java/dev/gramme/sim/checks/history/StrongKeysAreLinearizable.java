@@ -6,8 +6,10 @@ import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Linearization;
+import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.history.StrongOperation;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -29,13 +31,60 @@ public final class StrongKeysAreLinearizable implements Checker {
         return violations;
     }
 
-    /** Keys lose their guarantees together with their votes, but what happened until then must still have an order. */
+    /** A key loses its guarantees together with its votes, and has them again once its owners agree. */
     private Optional<String> violation(Key key, List<StrongOperation> operations, History history) {
         OptionalLong lostNanos = history.losses().votesLostNanos(key);
-        List<StrongOperation> judged =
-                lostNanos.isPresent() ? before(lostNanos.getAsLong(), operations, history) : operations;
-        history.tally().judged(getClass(), judged.size());
-        return Linearization.violation(judged).flatMap(found -> violationWithRepeats(key, judged, history));
+        if (lostNanos.isEmpty()) {
+            history.tally().judged(getClass(), operations.size());
+            return violationOfOrder(key, operations, history);
+        }
+        long soundNanos = history.losses().soundSinceNanos(key);
+        Optional<StrongOperation> restart = operations.stream()
+                .filter(each -> each.invokedNanos() >= soundNanos && each.hasReplacedValue())
+                .min(Comparator.comparingLong(StrongOperation::endedNanos));
+        long restartedNanos = restart.map(StrongOperation::endedNanos).orElse(Losses.NEVER);
+        for (StrongOperation each : operations) {
+            boolean isExcused = each.invokedNanos() > lostNanos.getAsLong() && each.invokedNanos() <= restartedNanos;
+            history.tally().judges(getClass(), isExcused ? Excuse.COPIES_LOST : null);
+        }
+        List<StrongOperation> before = operations.stream()
+                .flatMap(each -> each.asOf(lostNanos.getAsLong()).stream())
+                .toList();
+        return violationOfOrder(key, before, history)
+                .or(() -> restart.flatMap(
+                                first -> violationOfOrder(key, from(first, key, operations, history), history))
+                        .map("after it has recovered its votes, "::concat));
+    }
+
+    /**
+     * Returns the history that begins with the write {@code first}. The key may have forgotten any earlier write, so
+     * one that is still in flight may act again, whatever its client was told.
+     */
+    private static List<StrongOperation> from(
+            StrongOperation first, Key key, List<StrongOperation> operations, History history) {
+        long soundNanos = history.losses().soundSinceNanos(key);
+        List<StrongOperation> later = new ArrayList<>(List.of(first.withoutPast()));
+        operations.stream()
+                .filter(each -> each.invokedNanos() > first.endedNanos())
+                .forEach(later::add);
+        for (StrongOperation write : operations) {
+            if (write.equals(first)
+                    || write.kind() == StrongOperation.Kind.READ
+                    || write.invokedNanos() > first.endedNanos()) {
+                continue;
+            }
+            later.removeIf(other -> other.isRefusedOver(write));
+            if ((write.mayHaveActed() && write.endedNanos() >= first.invokedNanos())
+                    || (write.invokedNanos() < soundNanos
+                            && history.shortenedWindows().mayBeInFlightSince(key, write.name(), soundNanos))) {
+                later.add(write.asOf(write.invokedNanos()).orElseThrow());
+            }
+        }
+        return later;
+    }
+
+    private Optional<String> violationOfOrder(Key key, List<StrongOperation> operations, History history) {
+        return Linearization.violation(operations).flatMap(found -> violationWithRepeats(key, operations, history));
     }
 
     /** Lets each write act again whose retry window was ended by a jump of the time. */
@@ -59,15 +108,5 @@ public final class StrongKeysAreLinearizable implements Checker {
             all.addAll(write.actingTwice(arePrompt ? write.invokedNanos() + PROMPT_NANOS : Long.MAX_VALUE));
         }
         return all;
-    }
-
-    private List<StrongOperation> before(long lostNanos, List<StrongOperation> operations, History history) {
-        List<StrongOperation> before = new ArrayList<>();
-        for (StrongOperation operation : operations) {
-            operation
-                    .asOf(lostNanos)
-                    .ifPresentOrElse(before::add, () -> history.tally().excused(getClass(), Excuse.COPIES_LOST));
-        }
-        return before;
     }
 }

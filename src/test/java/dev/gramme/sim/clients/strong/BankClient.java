@@ -27,9 +27,12 @@ import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Holdings;
+import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.scenario.Feature;
 import dev.gramme.sim.scenario.Workload;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,6 +41,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +68,9 @@ public final class BankClient {
     /** Keys that one transfer creates, so that keys without a value are locked too. */
     private final List<Key> receipts = new ArrayList<>();
 
+    /** The accounts, and all keys that the bank has written. Other clients share its bucket. */
+    private final Set<Key> ownKeys = new HashSet<>();
+
     private final SortedMap<Key, Dot> lastSeen = new TreeMap<>();
     private int names;
     private boolean finished;
@@ -73,12 +80,24 @@ public final class BankClient {
         this.timeline = cluster.timeline();
         this.random = cluster.random().fork("bank");
         this.history = new TransactionsAreSerializable(
-                () -> cluster.history().losses().excuseForStrongBuckets(Bucket.STRONG, Catalogue.TRANSACTIONS) != null,
-                cluster.history().tally());
+                this::soundSinceNanos, cluster.history().tally());
         this.isMain = cluster.workload().equals(Workload.BANK);
         this.accounts = IntStream.range(0, ACCOUNTS)
                 .mapToObj(number -> cluster.key(Bucket.STRONG, "bank", number))
                 .toList();
+        ownKeys.addAll(accounts);
+    }
+
+    /** Returns since when all accounts have their guarantees. The bank's other keys are used only briefly. */
+    private long soundSinceNanos() {
+        Losses losses = cluster.history().losses();
+        Predicate<Holdings> holders =
+                Holdings.withAnyKey(key -> key.bucket().equals(Catalogue.TRANSACTIONS) || ownKeys.contains(key));
+        accounts.forEach(account -> losses.inspectVotes(account, holders, timeline.nowNanos()));
+        return accounts.stream()
+                .mapToLong(account -> losses.soundSinceNanos(account, holders))
+                .max()
+                .orElseThrow();
     }
 
     public void begin() {
@@ -138,6 +157,7 @@ public final class BankClient {
     }
 
     private PutCommand command(Key key, Action action, Preconditions preconditions) {
+        ownKeys.add(key);
         Action named = Actions.withIdempotencyKey(action, Bytes.utf8("bank " + ++names));
         return new PutCommand(
                         key, CausalContext.EMPTY, 0, named, RequestOptions.DEFAULT.withTimeoutMillis(TIMEOUT_MILLIS))
