@@ -14,6 +14,7 @@ import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.scenario.Feature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -69,6 +70,11 @@ final class SimRestoreRun {
         this.delivery = new RestoreDelivery(target.membersUp(), target.poll(target.membersUp()));
         this.pauseNanos = pauseNanos;
         this.done = done;
+    }
+
+    /** A tiny queue restores one key at a time, which takes far longer, especially between sites. */
+    static long scaled(long usualNanos, SimCluster cluster) {
+        return cluster.scenario().has(Feature.TINY_QUEUES) ? 10 * usualNanos : usualNanos;
     }
 
     void begin() {
@@ -154,7 +160,9 @@ final class SimRestoreRun {
         }
         RestoreOptions options = new RestoreOptions(fence, /* isForeign= */ false, isCheck);
         new ReplyOrTimeout<RestoreOutcome>(
-                        timeline, TIMEOUT_NANOS, outcome -> answered(page, isCheck, beganNanos, outcome))
+                        timeline,
+                        scaled(TIMEOUT_NANOS, cluster),
+                        outcome -> answered(page, isCheck, beganNanos, outcome))
                 .run(reply -> receiver.restore(page.partition, options, page.states, reply));
     }
 
@@ -164,7 +172,7 @@ final class SimRestoreRun {
                 || (outcome.failure() != null && !outcome.failure().isSameEverywhere());
         if (outcome != null && outcome.isRestored()) {
             pageEnded(isCheck);
-        } else if (mayPass && timeline.nowNanos() - beganNanos < GIVE_UP_NANOS) {
+        } else if (mayPass && timeline.nowNanos() - beganNanos < scaled(GIVE_UP_NANOS, cluster)) {
             timeline.after(RETRY_NANOS, () -> send(page, isCheck, beganNanos));
         } else {
             end(
