@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
@@ -13,11 +14,14 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.hints.Hints.Hint;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.sim.history.Holdings;
+import dev.gramme.sim.history.Losses;
+import dev.gramme.sim.history.VersionLedger.KnownVersion;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
@@ -254,11 +258,52 @@ final class EffectRunner {
 
     /** Whether this node was removed by force, and others have purged the partition without its promise. */
     private boolean missedPurgeWhileRemoved(int partition) {
+        return cluster.history().losses().removed().contains(node.id()) && missedPurge(partition);
+    }
+
+    private boolean missedPurge(int partition) {
         PurgeFence promised = node.disk().visible().promisedFence(partition);
-        return cluster.history().losses().removed().contains(node.id())
-                && cluster.nodes().stream()
-                        .anyMatch(other ->
-                                other.disk().visible().purgedFence(partition).isNewerThan(promised));
+        return cluster.nodes().stream()
+                .anyMatch(other -> other.disk().visible().purgedFence(partition).isNewerThan(promised));
+    }
+
+    /**
+     * A node that has missed a purge drops its hints of the partition, even if it has no replica to quarantine. Only
+     * the versions that it has minted since it started must stay.
+     */
+    private void recordDiscardedHints(List<Mutation> logEntry) {
+        Losses losses = cluster.history().losses();
+        if (!losses.hasLostData(node.id())) {
+            return;
+        }
+        List<Mutation> afterMissedPurge = logEntry.stream()
+                .filter(mutation -> mutation instanceof Mutation.DropHint || mutation instanceof Mutation.SetHint)
+                .filter(mutation -> missedPurge(mutation.partition()))
+                .toList();
+        if (!afterMissedPurge.isEmpty()
+                && node.disk().visible().hintsDiscardedBy(afterMissedPurge, this::isDelivered, this::isMintedSinceStart)
+                        instanceof Holdings discarded) {
+            losses.recordDiscarded(
+                    node.id(),
+                    discarded,
+                    process.startedNanos(),
+                    cluster.timeline().nowNanos());
+        }
+    }
+
+    private boolean isDelivered(Hint hint) {
+        return cluster.node(hint.owner())
+                .disk()
+                .visible()
+                .mergedState(hint.key())
+                .context()
+                .covers(hint.state().context());
+    }
+
+    private boolean isMintedSinceStart(Dot dot) {
+        return cluster.history().ledger().find(dot) instanceof KnownVersion version
+                && version.node().equals(node.id())
+                && version.atNanos() >= process.startedNanos();
     }
 
     private void persist(int loop, DataEffect.Persist persist) {
@@ -290,6 +335,7 @@ final class EffectRunner {
                                 cluster.timeline().nowNanos());
             }
         }
+        recordDiscardedHints(persist.mutations());
         boolean accepted = node.disk()
                 .append(
                         persist.mutations(),

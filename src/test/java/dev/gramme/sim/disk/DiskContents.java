@@ -3,6 +3,7 @@ package dev.gramme.sim.disk;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -20,9 +21,11 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The data on one disk: the states of the keys that the node owns, its hints, and the fences of its partitions. */
 public final class DiskContents {
@@ -300,6 +303,35 @@ public final class DiskContents {
                 .filter(selected)
                 .forEach(partition -> partition(partition).forEach((key, state) -> contexts.put(key, state.context())));
         return new Holdings(contexts);
+    }
+
+    /**
+     * Returns the writes that would leave this disk with the undelivered hints which a log entry drops or shrinks. Null
+     * if there are none.
+     *
+     * @param mustKeep selects versions to leave out, so that their loss is never excused
+     */
+    public @Nullable Holdings hintsDiscardedBy(
+            List<Mutation> logEntry, Predicate<Hint> isDelivered, Predicate<Dot> mustKeep) {
+        DiskContents after = copy();
+        logEntry.forEach(after::apply);
+        Map<Key, CausalContext> discarded = new HashMap<>();
+        Map<Key, CausalContext> kept = new HashMap<>();
+        hints.forEach((key, byOwner) -> {
+            CausalContext left = after.mergedState(key).context();
+            for (Hint hint : byOwner.values()) {
+                List<Dot> spared = hint.state().siblings().stream()
+                        .map(Version::dot)
+                        .filter(mustKeep)
+                        .toList();
+                CausalContext held = hint.state().context().withoutDots(spared);
+                if (!left.covers(held) && !isDelivered.test(hint)) {
+                    discarded.merge(key, held, CausalContext::join);
+                    kept.put(key, left);
+                }
+            }
+        });
+        return discarded.isEmpty() ? null : new Holdings(discarded, kept);
     }
 
     /** Whether both have the same state, with its ballots, and the same hints of the key. */

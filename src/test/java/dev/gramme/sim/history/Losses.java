@@ -228,6 +228,11 @@ public final class Losses {
         if (rollbacks.nodesSince(0) > 1) {
             recordLostVotes(held, nowNanos);
         }
+        recordDiscarded(node, held, startedNanos, nowNanos);
+    }
+
+    /** The same for data without votes, such as the hints that a node drops after a missed purge. */
+    public void recordDiscarded(NodeId node, Holdings held, long startedNanos, long nowNanos) {
         losses.reversed().stream()
                 .filter(event ->
                         event.node.equals(node) && (event.kind == Kind.SILENT || event.kind == Kind.WIPED_DISK))
