@@ -77,7 +77,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             return other;
         }
         Document merged = corrected(other, resent).withTexts(this, other);
-        return LateSettlement.withRewrittenFields(merged, this, other);
+        return RewrittenLists.settled(LateSettlement.withRewrittenFields(merged, this, other));
     }
 
     private Document corrected(Document other, ResentChanges resent) {
@@ -211,11 +211,21 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     /** Returns the arrays that are stored as a single value, and not as a set of elements. */
     private ByPath<Part> arrays() {
-        return ByPath.ofParts(parts.stream()
+        ByPath<Part> arrays = ByPath.ofParts(parts.stream()
                 .filter(part -> part.isLive()
                         && part.leaf().isValue()
                         && part.leaf().text().charAt(0) == '[')
                 .toList());
+        // An uninformed write has withdrawn its copy of an array in favour of the original. Another node may have made
+        // a set of that copy, which removes the original too. Dropping its elements would then lose the whole array.
+        parts.stream()
+                .filter(part -> part.removals().size() == 1
+                        && part.isRemovedBy(part.written())
+                        && part.leaf().isValue()
+                        && arrays.at(part.leaf().path()).stream()
+                                .anyMatch(original -> original.written().compareTo(part.written()) < 0))
+                .forEach(arrays::add);
+        return arrays;
     }
 
     /**
@@ -349,14 +359,13 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         CausalContext all = late.completing(isInformed && context.covers(first) ? read.withDot(first) : read);
         DocumentEditor editor = edited(changed, late.countedAsIn(read, this).readBy(all, repeated), isInformed);
         if (repeated.isEmpty() && late.changes().isEmpty()) {
-            return editor.done(known, recent);
+            return RewrittenLists.settled(editor.done(known, recent));
         }
         // The write may have removed only one duplicate of a repeated part. Join the duplicates before the log is
         // shortened, because that drops removed parts, whose removals the other duplicates may still need.
         Document edited = editor.done(known, changes);
-        return late.joined(edited.withoutDuplicates(repeated))
-                .withTexts(this, edited)
-                .remembering(recent);
+        Document joined = late.joined(edited.withoutDuplicates(repeated)).withTexts(this, edited);
+        return RewrittenLists.settled(joined.remembering(recent));
     }
 
     private DocumentEditor edited(List<Stamped> changed, ReadDocument asRead, boolean isInformed) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,8 +114,11 @@ final class LateParts {
         if (part.leaf().isAppended()) {
             return false;
         }
-        return source.parts
-                        .rivalsOf(part.leaf())
+        // A rewritten list of distinct strings is a set, whose elements have replaced the appended ones.
+        Stream<Part> appended = source.parts.byPath().getOrDefault(part.leaf().path(), List.of()).stream()
+                .filter(shown -> shown.leaf().isAppended()
+                        && shown.leaf().text().equals(part.leaf().text()));
+        return Stream.concat(source.parts.rivalsOf(part.leaf()), appended)
                         .anyMatch(shown ->
                                 isKept(shown) && !staying.contains(shown.leaf()) && mayHaveReplaced(part, shown))
                 || merged.tallies.at(part.leaf().path()).stream()

@@ -1,6 +1,7 @@
 package dev.gramme.model.document;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,29 @@ final class WrittenLists {
                 .forEach((path, written) -> leaves.addAll(
                         withoutKept(written, fields.getOrDefault(path, List.of()), values.getOrDefault(path, ""))));
         return Change.put(leaves);
+    }
+
+    /**
+     * Returns the parts of a list with appended elements that an array stands for; none if it replaces the list.
+     *
+     * @param written the leaves of one field
+     */
+    List<Part> keptBy(List<Leaf> written) {
+        String path = written.getFirst().path();
+        List<Part> field =
+                read.parts().filter(part -> part.leaf().path().equals(path)).toList();
+        String value = field.stream()
+                .filter(part -> part.leaf().isValue())
+                .max(Comparator.comparing(Part::written))
+                .map(part -> ReadDocument.comparable(part.leaf()))
+                .orElse("");
+        boolean hasBase = !withoutKept(written, field, value).isEmpty();
+        return kept.isEmpty()
+                ? List.of()
+                : field.stream()
+                        .filter(part -> kept.contains(part.id())
+                                || (hasBase && !part.leaf().isAppended()))
+                        .toList();
     }
 
     /**

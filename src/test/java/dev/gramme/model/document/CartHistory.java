@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class CartHistory {
     enum Kind {
-        /** A PATCH adds tea and some credit. */
+        /** A PATCH adds tea and some credit, and appends to a log. */
         ADD,
-        /** A PATCH removes both. */
+        /** A PATCH removes all three. */
         REMOVE,
         /** A client reads the cart, and puts it back with a new name and an item of its own. */
         EDIT,
         /** The same, but it has read the other side. */
         EDIT_ACROSS,
-        /** That client goes on with its answer's context. It drops tea, the credit and all items but its last. */
+        /** That client goes on with its answer's context. It drops tea, the credit, the log and all items but its last. */
         SAVE_AGAIN,
         /** The latest change reaches this side too. */
         RETRY,
@@ -90,6 +90,11 @@ final class CartHistory {
     private long replacedNames;
     private boolean isDeleted;
     private boolean isAnyForgotten;
+    /** Whether a client has written back a log in which an unsettled PUT's copy doubled an entry. */
+    private boolean isLogDoubled;
+    /** Whether a client has written back a removed entry that it may have read in such a copy. */
+    private boolean isLogStale;
+
     private long uninformed;
     private long retried;
     /** The changes that a side has forgotten without having heard of their retry. Only its log identified them. */
@@ -141,6 +146,8 @@ final class CartHistory {
         duplicate.isDeleted = isDeleted;
         duplicate.resent = resent.clone();
         duplicate.isAnyForgotten = isAnyForgotten;
+        duplicate.isLogDoubled = isLogDoubled;
+        duplicate.isLogStale = isLogStale;
         duplicate.uninformed = uninformed;
         duplicate.retried = retried;
         duplicate.forgottenFirstAttempts = forgottenFirstAttempts;
@@ -158,9 +165,13 @@ final class CartHistory {
     boolean take(Step step) {
         int at = step.at;
         boolean isTaken = switch (step.kind) {
-            case ADD -> patch(step, "{'add':{'/items':'tea'},'increment':{'/credit':" + (1L << steps.size()) + "}}");
+            case ADD ->
+                patch(
+                        step,
+                        "{'add':{'/items':'tea'},'increment':{'/credit':" + (1L << steps.size())
+                                + "},'append':{'/log':'add" + steps.size() + "'}}");
             case REMOVE ->
-                (known[at] & credits) != 0 && patch(step, "{'discard':{'/items':'tea'},'remove':['/credit']}");
+                (known[at] & credits) != 0 && patch(step, "{'discard':{'/items':'tea'},'remove':['/credit','/log']}");
             case EDIT -> put(step, read(at));
             case EDIT_ACROSS -> put(step, read(step.other));
             case SAVE_AGAIN -> saver != null && put(step, saver);
@@ -203,12 +214,16 @@ final class CartHistory {
             before.cart.getJsonArray("items").stream().filter(kept::contains).forEach(items::add);
             cart.put("items", items);
             cart.remove("credit");
+            cart.remove("log");
         }
         cart.getJsonArray("items").add("item" + number);
         Client saving = new Client(cart, before.context, before.known | 1L << number, number);
         if (!send(step, TestReplica.change(Change.put(Bytes.utf8(cart.encode())), key()), saving)) {
             return false;
         }
+        JsonArray log = cart.getJsonArray("log", new JsonArray());
+        isLogDoubled |= log.stream().distinct().count() < log.size();
+        isLogStale |= (uninformed & ~(1L << number)) != 0 && !log.stream().allMatch(expectedLog()::contains);
         puts |= 1L << number;
         replacedNames |= before.known;
         removed |= step.kind == Kind.SAVE_AGAIN ? before.known & ~(1L << before.lastSave) : 0;
@@ -301,10 +316,29 @@ final class CartHistory {
                         && shownCredit == credit
                         && (credit > 0 || mayShowZero || !cart.containsKey("credit"));
         Integer name = expectedName();
-        return isRight && (Objects.equals(cart.getInteger("name"), name) || (mayKeepMore && isDeleted))
+        return isRight
+                        && isLogRight(cart, mayKeepMore)
+                        && (Objects.equals(cart.getInteger("name"), name) || (mayKeepMore && isDeleted))
                 ? null
                 : steps.stream().map(Step::toString).collect(Collectors.joining(" ")) + " gives " + cart + ", not "
-                        + expected + ", a credit of " + credit + " and the name " + name;
+                        + expected + ", a credit of " + credit + ", the log " + expectedLog() + " and the name " + name;
+    }
+
+    /** The manual's limits for rewritten lists apply after several uninformed writes, or one and a retry. */
+    private boolean isLogRight(JsonObject cart, boolean mayKeepMore) {
+        List<Object> log = cart.getJsonArray("log", new JsonArray()).stream().toList();
+        Set<String> expected = expectedLog();
+        boolean isCopiedAgain = Long.bitCount(uninformed) > 1;
+        boolean mayHaveMore = mayKeepMore || isLogStale || isCopiedAgain || (uninformed != 0 && retried != 0);
+        boolean mayLose = isLogDoubled || (isCopiedAgain && retried != 0 && isAnyForgotten);
+        return mayLose || (log.containsAll(expected) && (mayHaveMore || log.size() == expected.size()));
+    }
+
+    private Set<String> expectedLog() {
+        return IntStream.range(0, steps.size())
+                .filter(number -> (credits & ~removed & 1L << number) != 0)
+                .mapToObj(number -> "add" + number)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private Set<String> expectedItems() {

@@ -8,6 +8,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -191,6 +192,20 @@ class ListTest {
         assertLog("[1,3,4]");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'remove':['/other']} | [2]
+            {'set':{'/log':[9]}}  | [9]
+            """)
+    void a_discard_from_a_rewritten_array_merges_with_a_node_that_has_settled_the_put(String change, String log) {
+        one.put(document("[1,2]"), CausalContext.EMPTY);
+        two.put(document("[1,2]"), one.context());
+        one.receive(two);
+        one.patch(json(change));
+        two.patch(json("{'discard':{'/log':1}}"));
+        assertLog(log);
+    }
+
     @Test
     void a_put_keeps_a_set_of_numbers_that_another_client_has_changed() {
         one.patch(json("{'add':{'/log':[1,2,3]}}"));
@@ -229,6 +244,82 @@ class ListTest {
         one.patch(appending("2"));
         two.put(document("[0,1,1]"), seen);
         assertLog("[0,1,1,2]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            []    | [1,2]         | [1,2]         | {'remove':['/log']}         | {}
+            [0,0] | [1,1]         | [0,0,1,1]     | {'set':{'/log':[9]}}        | {'log':[9]}
+            ['x'] | [1,2]         | ['x',2]       | {'set':{'/log':[9]}}        | {'log':[9]}
+            [0]   | [1]           | [0,1]         | {'discard':{'/log':[0,1]}}  | {'log':[]}
+            []    | ['a','b']     | ['a','b']     | {'discard':{'/log':'a'}}    | {'log':['b']}
+            ['x'] | ['a','b','c'] | ['x','a','c'] | {'discard':{'/log':'a'}}    | {'log':['x','c']}
+            [0]   | [1,2]         | [0,1,2]       | {'append':{'/log':3}}       | {'log':[0,1,2,3]}
+            []    | [1,2]         | [1,2,3]       | {'remove':['/log']}         | {'log':[1,2,3]}
+            """)
+    void a_put_at_a_node_that_does_not_know_the_list_merges_like_an_informed_one(
+            String array, String appended, String written, String change, String merged) {
+        for (String padding : List.of("", "long ".repeat(30))) {
+            for (boolean isInformed : List.of(true, false)) {
+                TestReplica reader = new TestReplica(1, time);
+                reader.put(document(array), CausalContext.EMPTY);
+                reader.patch(appending(appended.replace("'a", "'a" + padding)));
+                CausalContext seen = reader.context();
+                TestReplica writer = new TestReplica(2, time);
+                if (isInformed) {
+                    writer.receive(reader);
+                }
+                reader.patch(json(change.replace("'a'", "'a" + padding + "'")));
+                writer.put(document(written.replace("'a", "'a" + padding)), seen);
+                reader.receive(writer);
+                assertThat(reader.read()).isEqualTo(json(merged));
+            }
+        }
+    }
+
+    @Test
+    void a_delete_removes_a_list_that_an_uninformed_put_has_written_back() {
+        one.patch(appending("[1,2]"));
+        CausalContext seen = one.context();
+        one.delete(seen);
+        two.put(document("[1,2]"), seen);
+        sync();
+        assertThat(one.read()).isEqualTo("absent");
+    }
+
+    @Test
+    void a_delete_removes_a_list_that_was_rewritten_since_its_client_read_it() {
+        one.patch(appending("[1,2]"));
+        CausalContext seen = one.context();
+        two.put(document("[1,2]"), seen);
+        sync();
+        one.delete(seen);
+        assertThat(one.read()).isEqualTo("absent");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ADD@0 EDIT_ACROSS@1<0 RETRY@0 FORGET@0",
+                "ADD@0 RETRY@1 FORGET@1 READ@1 EDIT_LATE@2",
+                "ADD@2 RETRY@0 RECEIVE@1<2 RECEIVE@2<0 EDIT_ACROSS@1<2 RECEIVE@0<1 READ@2 EDIT_LATE@0"
+            })
+    void a_rewritten_list_stays_despite_a_retry(String steps) {
+        CartHistory history = CartHistory.start(3, 9, /* isAged= */ false);
+        CartHistory.Step.parse(steps).forEach(history::take);
+        assertThat(history.fault()).isNull();
+    }
+
+    @Test
+    void an_uninformed_put_does_not_hide_an_append_that_an_earlier_one_has_written_back() {
+        one.patch(appending("[1,2]"));
+        CausalContext seen = one.context();
+        one.patch(appending("3"));
+        TestReplica three = new TestReplica(3, time);
+        three.put(document("[1,2,3]"), one.context());
+        two.put(document("[1,2]"), seen);
+        one.receive(three);
+        assertLog("[1,2,3]");
     }
 
     @Test

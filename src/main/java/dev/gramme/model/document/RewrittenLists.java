@@ -1,0 +1,153 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.document.Part.Removal;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Applies concurrent changes to the lists that an {@link UninformedWrite} has rewritten. Such a write stores a plain
+ * array, the <em>copy</em>, in place of the appended elements that its client had read, the <em>originals</em>. For
+ * example, a client reads {@code [1,2]} and writes it back, while another deletes the document. The delete has removed
+ * the originals, so it removes the copy too.
+ *
+ * <p>Other fields are settled by withdrawing the copy in favour of the original. For a list, version 0.8 would then
+ * lose the elements, because it takes them for replaced. So the copy stays, and only gains removals. A copy that is a
+ * set follows its originals element by element. One that is a single value can only go as a whole.
+ */
+final class RewrittenLists {
+    /**
+     * @param parts one value, or the elements of a set
+     * @param originals the parts that the write would have left alone if it had been informed
+     * @param seen what the write's client had read
+     */
+    private record Copy(List<Part> parts, List<Part> originals, CausalContext seen) {
+        Part first() {
+            return parts.getFirst();
+        }
+    }
+
+    private final Document document;
+    private final ByPath<Part> fields;
+    /** The parts that are not copies, by the traces of their leaves. */
+    private final Map<Leaf, List<Part>> byLeaf;
+
+    private final Set<Dot> uninformed;
+    private final RepeatedParts repeated;
+    private final Map<Part.Id, Stamp> removed = new HashMap<>();
+
+    private RewrittenLists(Document document) {
+        this.document = document;
+        this.fields = ByPath.ofParts(document.parts());
+        this.uninformed = document.changes().uninformed();
+        this.byLeaf = document.parts().stream()
+                .filter(part -> !uninformed.contains(part.written().dot()))
+                .collect(Collectors.groupingBy(part -> part.leaf().trace()));
+        this.repeated = new RepeatedParts(document.changes().repeated(), uninformed);
+    }
+
+    /** Returns the document without the copies that concurrent changes have removed or superseded. */
+    static Document settled(Document document) {
+        Set<String> lists = document.parts().stream()
+                .filter(part -> part.leaf().isAppended() && !part.isLive())
+                .map(part -> part.leaf().path())
+                .collect(Collectors.toSet());
+        if (lists.isEmpty() || document.changes().uninformed().isEmpty()) {
+            return document;
+        }
+        RewrittenLists rewritten = new RewrittenLists(document);
+        lists.forEach(rewritten::settle);
+        List<Part> parts = new ArrayList<>(document.parts());
+        parts.replaceAll(part ->
+                part.isLive() && rewritten.removed.get(part.id()) instanceof Stamp by ? part.removedBy(by) : part);
+        return new Document(document.context(), parts, document.tallies(), document.changes());
+    }
+
+    private void settle(String path) {
+        List<Copy> copies = document.changes().groups().stream()
+                .filter(write -> write.isUninformed() && document.knows(write.read()))
+                .flatMap(write -> copyAt(path, write).stream())
+                .toList();
+        for (Copy copy : copies) {
+            Map<String, List<Part>> byText =
+                    copy.originals.stream().collect(Collectors.groupingBy(RewrittenLists::textOf));
+            Optional<Stamp> longer = copies.stream()
+                    .filter(other -> supersedes(other, copy))
+                    .map(other -> other.first().written())
+                    .findFirst();
+            for (Part part : copy.parts) {
+                List<Part> originals =
+                        part.leaf().isValue() ? copy.originals : byText.getOrDefault(textOf(part), List.of());
+                removalOfAll(originals, part).or(() -> longer).ifPresent(by -> removed.put(part.id(), by));
+            }
+        }
+    }
+
+    /** Returns nothing if the write's array is no longer shown, or if its client has replaced the list on purpose. */
+    private Optional<Copy> copyAt(String path, RecentChanges.Group write) {
+        List<Part> parts = fields.at(path).stream()
+                .filter(part -> part.isLive() && part.written().dot().equals(write.dot(0)))
+                .toList();
+        if (parts.isEmpty()) {
+            return Optional.empty();
+        }
+        ReadDocument read = document.readBy(write.read());
+        List<Part> originals =
+                new WrittenLists(read).keptBy(parts.stream().map(Part::leaf).toList());
+        return originals.isEmpty() ? Optional.empty() : Optional.of(new Copy(parts, originals, read.seen()));
+    }
+
+    /** Returns the latest change that has removed one of the originals, if none of them is left. */
+    private Optional<Stamp> removalOfAll(List<Part> originals, Part copy) {
+        List<Stamp> removals = originals.stream()
+                .flatMap(original -> removalOf(original, copy).stream())
+                .toList();
+        return removals.size() < originals.size()
+                ? Optional.empty()
+                : removals.stream().max(Stamp::compareTo);
+    }
+
+    /** Returns a change that has removed the original on purpose. An uninformed write may only have copied it. */
+    private Optional<Stamp> removalOf(Part original, Part copy) {
+        List<Part> equal = byLeaf.getOrDefault(original.leaf().trace(), List.of(original));
+        // A retried append leaves duplicates. A merge marks the surplus ones as removed, and so does a PUT that seems
+        // to have read them all. The element stays in both cases, so a removal counts only if it has hit all of them.
+        return original.removals().stream()
+                .map(Removal::by)
+                .filter(by -> !uninformed.contains(by.dot()) && !repeated.isSameChange(by, copy.written()))
+                .filter(by -> equal.stream()
+                        .allMatch(part -> part.removals()
+                                .contains(new Removal(by, part.written().dot()))))
+                .findFirst();
+    }
+
+    /**
+     * Whether one copy has all elements of another, and further ones that the other's client had not read. Only the
+     * later of two values is shown, so the shorter copy must go, or it may hide these appends. The longer copy never
+     * yields to the shorter, or two replicas could each remove one of them.
+     */
+    private boolean supersedes(Copy longer, Copy shorter) {
+        Set<Part> shared = Set.copyOf(shorter.originals);
+        List<Part> further = longer.originals.stream()
+                .filter(original -> !shared.contains(original))
+                .toList();
+        return longer.first().leaf().isValue()
+                && longer.originals.size() == shared.size() + further.size()
+                && further.stream()
+                        .noneMatch(original ->
+                                shorter.seen.covers(original.written().dot()))
+                && further.stream()
+                        .anyMatch(
+                                original -> removalOf(original, longer.first()).isEmpty());
+    }
+
+    private static String textOf(Part part) {
+        return part.leaf().identity().text();
+    }
+}
