@@ -289,23 +289,31 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         List<Tally> corrected = new ArrayList<>(tallies);
         for (List<Dot> dots : repeated) {
             List<Dot> known = dots.stream().filter(seen::covers).toList();
+            // One side may have forgotten its attempt's increment. All attempts have added the same amounts, so any
+            // that is still recent tells them.
+            Map<String, BigDecimal> amounts = new HashMap<>();
+            for (Tally tally : tallies) {
+                dots.forEach(dot -> amounts.computeIfAbsent(tally.path(), path -> tally.amountOf(dot)));
+            }
             Dot counted = known.stream()
                     .filter(dot -> tallies.stream()
+                                    .filter(tally -> amounts.containsKey(tally.path()))
                                     .anyMatch(tally -> tally.withoutResets(reset -> unsettled.containsKey(reset.by()))
                                             .isResetIn(seen, dot))
                             || unsettled.values().stream().anyMatch(read -> read.covers(dot)))
                     .min(Tally.countedFirst(tallies))
                     .orElse(known.isEmpty() ? dots.getFirst() : known.getFirst());
-            corrected.replaceAll(tally -> countedOnce(tally, dots, counted));
+            corrected.replaceAll(tally -> amounts.get(tally.path()) instanceof BigDecimal amount
+                    ? countedOnce(tally, dots, counted, amount)
+                    : tally);
         }
         return corrected;
     }
 
-    private static Tally countedOnce(Tally tally, List<Dot> dots, Dot counted) {
+    private static Tally countedOnce(Tally tally, List<Dot> dots, Dot counted, BigDecimal amount) {
         Tally corrected = tally;
         for (Dot dot : dots) {
-            BigDecimal amount = tally.amountOf(dot);
-            if (amount != null) {
+            if (tally.spans(dot)) {
                 corrected = dot.equals(counted)
                         ? corrected.withoutRepeated(dot.counter())
                         : corrected.withRepeated(dot.counter(), amount);
@@ -357,7 +365,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         // again.
         Dot first = changed.getFirst().stamp().dot();
         CausalContext all = late.completing(isInformed && context.covers(first) ? read.withDot(first) : read);
-        DocumentEditor editor = edited(changed, late.countedAsIn(read, this).readBy(all, repeated), isInformed);
+        ReadDocument asRead = late.countedAsIn(read, this).readBy(all, repeated).withoutExpired(path -> true);
+        DocumentEditor editor = edited(changed, asRead, isInformed);
         if (repeated.isEmpty() && late.changes().isEmpty()) {
             return RewrittenLists.settled(editor.done(known, recent));
         }
@@ -390,7 +399,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         Map<Dot, CausalContext> unsettled = changes.unsettledIn(seen);
         Map<Dot, CausalContext> partlySettled = unsettled.isEmpty() ? Map.of() : changes.partlySettledIn(seen);
         List<Tally> counted = countedOnce(repeated, seen, unsettled);
-        return new ReadDocument(parts, seen, all, unsettled, partlySettled, counted, Set.of());
+        return new ReadDocument(parts, seen, all, unsettled, partlySettled, counted, Set.of(), Set.of());
     }
 
     /**
@@ -428,14 +437,18 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     /** Returns the document as a client reads it that has seen all its changes. */
     ReadDocument asItIs() {
-        return new ReadDocument(parts, context, context, Map.of(), Map.of(), tallies, Set.of());
+        return new ReadDocument(parts, context, context, Map.of(), Map.of(), tallies, Set.of(), Set.of());
     }
 
     /** Returns the document after everything in it was removed, because it has expired. */
     Document cleared(Stamp stamp) {
         DocumentEditor editor = new DocumentEditor(this, asItIs());
         editor.apply(new Stamped(Change.DELETE, stamp));
-        return editor.done(context.withDot(stamp.dot()), changes);
+        Document empty = editor.done(context.withDot(stamp.dot()), changes);
+        List<Part> noted = empty.parts.stream()
+                .map(part -> part.isRemovedBy(stamp) ? part.foundExpiredBy(stamp) : part)
+                .toList();
+        return new Document(empty.context, noted, empty.tallies, changes);
     }
 
     /** Whether both documents show something that the same change has written. */

@@ -97,7 +97,7 @@ final class RewrittenLists {
         if (parts.isEmpty()) {
             return Optional.empty();
         }
-        ReadDocument read = document.readBy(write.read());
+        ReadDocument read = document.readBy(write.read()).withoutExpired(any -> true);
         List<Part> originals =
                 new WrittenLists(read).keptBy(parts.stream().map(Part::leaf).toList());
         return originals.isEmpty() ? Optional.empty() : Optional.of(new Copy(parts, originals, read.seen()));

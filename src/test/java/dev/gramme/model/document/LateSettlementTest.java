@@ -56,6 +56,22 @@ class LateSettlementTest {
         assertThat(source.read()).isEqualTo(json(expected));
     }
 
+    @Test
+    void a_number_is_untouched_although_one_side_has_forgotten_its_copy_of_a_retried_increment() {
+        source.patch(json("{'increment':{'/n':7}}"), "retried");
+        writer.patch(json("{'increment':{'/n':7}}"), "retried");
+        source.delete(source.context());
+        source.receive(writer);
+        source.patch(json("{'increment':{'/n':5}}"));
+        writer.receive(source);
+        source.patch(json("{'increment':{'/n':1}}"));
+        writer.put(json("{'e':1,'n':6}"), source.context());
+        source.window = new RetryWindow(15_000, 5_000, 4_000, 128, 32, 5);
+        source.delete(source.context());
+        source.receive(writer);
+        assertThat(source.read()).isEqualTo(json("{'e':1}"));
+    }
+
     @ParameterizedTest
     @CsvSource({"true,writer", "true,source", "true,both", "false,writer", "false,source", "false,both"})
     void untouched_fields_stay_if_only_one_side_has_settled_the_put(boolean isPartlyKnown, String forgetting) {
