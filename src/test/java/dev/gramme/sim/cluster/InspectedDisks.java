@@ -23,7 +23,7 @@ record InspectedDisks(SimCluster cluster) implements Losses.Disks {
         Ring ring = cluster.rings().settled();
         SortedMap<NodeId, Holdings> copies = new TreeMap<>();
         for (SimNode node : cluster.nodes()) {
-            copies.put(node.id(), node.disk().durable().states(partition -> ring.owns(node.id(), partition)));
+            copies.put(node.id(), node.disk().keptStates(partition -> ring.owns(node.id(), partition)));
         }
         return copies;
     }

@@ -297,7 +297,7 @@ public final class DiskContents {
     }
 
     /** Returns the writes in the states of some partitions, without the hints. */
-    public Holdings states(IntPredicate selected) {
+    Holdings states(IntPredicate selected) {
         Map<Key, CausalContext> contexts = new HashMap<>();
         IntStream.range(0, partitions.size())
                 .filter(selected)

@@ -131,6 +131,19 @@ public final class SimDisk {
     }
 
     /**
+     * Returns the writes in the durable states of some partitions, without those partitions whose quarantine waits for
+     * its fsync. Their states are still durable, but the node has given them up.
+     */
+    public Holdings keptStates(IntPredicate partitions) {
+        List<Integer> quarantined = unsynced.stream()
+                .flatMap(entry -> entry.mutations.stream())
+                .filter(Mutation.QuarantinePartition.class::isInstance)
+                .map(Mutation::partition)
+                .toList();
+        return durable.states(partition -> partitions.test(partition) && !quarantined.contains(partition));
+    }
+
+    /**
      * Returns the keys that {@link #rollBack} changes, and their writes.
      *
      * @param purged the writes of a key whose tombstones were purged, which a snapshot may bring back

@@ -40,7 +40,7 @@ public final class Losses {
     public interface Disks {
         Holdings heldBy(NodeId node);
 
-        /** Returns the durable states of the partitions that each member owns. */
+        /** Returns the durable states of the partitions that each member owns and is not quarantining. */
         SortedMap<NodeId, Holdings> ofOwners();
 
         boolean hasOwnedSince(NodeId node, Key key, long nanos);

@@ -1,0 +1,40 @@
+package dev.gramme.sim.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class SimDiskTest {
+    private static final Key QUARANTINED = Key.of("b", "quarantined");
+    private static final Key OTHER = Key.of("b", "other");
+    private static final VersionSet STATE =
+            VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(new Dot(7, 1), 1, Content.delete()));
+
+    private final Timeline timeline = new Timeline();
+    private final SimDisk disk = new SimDisk(timeline, new Randomness(1), 0, false, lost -> {});
+
+    @Test
+    void a_quarantine_gives_up_the_states_of_its_partition_before_its_fsync() {
+        append(new Mutation.SetState(0, QUARANTINED, STATE), new Mutation.SetState(1, OTHER, STATE));
+        timeline.runUntil(Timeline.SECOND);
+
+        append(new Mutation.QuarantinePartition(0));
+
+        assertThat(disk.durable().state(QUARANTINED)).isEqualTo(STATE);
+        assertThat(disk.keptStates(partition -> true).contexts()).containsOnlyKeys(OTHER);
+    }
+
+    private void append(Mutation... logEntry) {
+        disk.append(List.of(logEntry), () -> {}, () -> {});
+    }
+}
