@@ -5,6 +5,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,8 +36,10 @@ final class RewrittenLists {
 
     private final Document document;
     private final ByPath<Part> fields;
-    /** The parts that are not copies, by the traces of their leaves. */
-    private final Map<Leaf, List<Part>> byLeaf;
+    /** By the trace of a leaf, the changes that have removed all parts with that leaf, not counting copies. */
+    private final Map<Leaf, Set<Stamp>> removersOfAll = new HashMap<>();
+    /** What the client of each uninformed write had read. Each is costly, and a document may have many lists. */
+    private final Map<Dot, ReadDocument> reads = new HashMap<>();
 
     private final Set<Dot> uninformed;
     private final RepeatedParts repeated;
@@ -46,9 +49,13 @@ final class RewrittenLists {
         this.document = document;
         this.fields = ByPath.ofParts(document.parts());
         this.uninformed = document.changes().uninformed();
-        this.byLeaf = document.parts().stream()
-                .filter(part -> !uninformed.contains(part.written().dot()))
-                .collect(Collectors.groupingBy(part -> part.leaf().trace()));
+        for (Part part : document.parts()) {
+            if (!uninformed.contains(part.written().dot())) {
+                removersOfAll
+                        .computeIfAbsent(part.leaf().trace(), leaf -> removersOf(part))
+                        .retainAll(removersOf(part));
+            }
+        }
         this.repeated = new RepeatedParts(document.changes().repeated(), uninformed);
     }
 
@@ -71,6 +78,7 @@ final class RewrittenLists {
 
     private void settle(String path) {
         List<Copy> copies = document.changes().groups().stream()
+                // Until all that the client had read has arrived, a copy can't be told from a new array.
                 .filter(write -> write.isUninformed() && document.knows(write.read()))
                 .flatMap(write -> copyAt(path, write).stream())
                 .toList();
@@ -97,10 +105,32 @@ final class RewrittenLists {
         if (parts.isEmpty()) {
             return Optional.empty();
         }
-        ReadDocument read = document.readBy(write.read()).withoutExpired(any -> true);
+        ReadDocument read = reads.computeIfAbsent(
+                write.dot(0), dot -> document.readBy(write.read()).withoutExpired(any -> true));
+        List<Part> field = fields.at(path).stream().filter(read::contains).toList();
+        // A client has since removed some of the write's array. The rest may look like a copy although the array was
+        // none, as [1,2,3] does without the 3. Taking it for one would lose elements, so leave it alone.
+        if (isEditedSince(path, write.dot(0), field)) {
+            return Optional.empty();
+        }
         List<Part> originals =
-                new WrittenLists(read).keptBy(parts.stream().map(Part::leaf).toList());
+                new WrittenLists(read).keptBy(parts.stream().map(Part::leaf).toList(), field);
         return originals.isEmpty() ? Optional.empty() : Optional.of(new Copy(parts, originals, read.seen()));
+    }
+
+    /** Whether another change has removed a part of the write, but no equal one that the write's client had read. */
+    private boolean isEditedSince(String path, Dot write, List<Part> read) {
+        Map<String, Set<Stamp>> followed = read.stream()
+                .collect(Collectors.groupingBy(
+                        RewrittenLists::textOf,
+                        Collectors.flatMapping(part -> part.removals().stream().map(Removal::by), Collectors.toSet())));
+        return fields.at(path).stream()
+                .filter(part -> part.written().dot().equals(write))
+                .anyMatch(part -> part.removals().stream()
+                        .map(Removal::by)
+                        .anyMatch(by -> !repeated.isSameChange(by, part.written())
+                                && !followed.getOrDefault(textOf(part), Set.of())
+                                        .contains(by)));
     }
 
     /** Returns the latest change that has removed one of the originals, if none of them is left. */
@@ -115,28 +145,36 @@ final class RewrittenLists {
 
     /** Returns a change that has removed the original on purpose. An uninformed write may only have copied it. */
     private Optional<Stamp> removalOf(Part original, Part copy) {
-        List<Part> equal = byLeaf.getOrDefault(original.leaf().trace(), List.of(original));
+        Set<Stamp> ofAll = removersOfAll.getOrDefault(original.leaf().trace(), removersOf(original));
         // A retried append leaves duplicates. A merge marks the surplus ones as removed, and so does a PUT that seems
         // to have read them all. The element stays in both cases, so a removal counts only if it has hit all of them.
         return original.removals().stream()
                 .map(Removal::by)
                 .filter(by -> !uninformed.contains(by.dot()) && !repeated.isSameChange(by, copy.written()))
-                .filter(by -> equal.stream()
-                        .allMatch(part -> part.removals()
-                                .contains(new Removal(by, part.written().dot()))))
+                .filter(ofAll::contains)
                 .findFirst();
+    }
+
+    /** Returns the changes that have removed the part itself, and not only a duplicate of it. */
+    private static Set<Stamp> removersOf(Part part) {
+        return part.removals().stream()
+                .filter(removal -> removal.written().equals(part.written().dot()))
+                .map(Removal::by)
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     /**
      * Whether one copy has all elements of another, and further ones that the other's client had not read. Only the
      * later of two values is shown, so the shorter copy must go, or it may hide these appends. The longer copy never
-     * yields to the shorter, or two replicas could each remove one of them.
+     * yields to the shorter, or two replicas could each remove one of them. A set need not supersede anything, because
+     * it is shown in preference to a value, and joined with another set.
      */
     private boolean supersedes(Copy longer, Copy shorter) {
         Set<Part> shared = Set.copyOf(shorter.originals);
         List<Part> further = longer.originals.stream()
                 .filter(original -> !shared.contains(original))
                 .toList();
+        // If all further elements have been removed since, there is no append to protect.
         return longer.first().leaf().isValue()
                 && longer.originals.size() == shared.size() + further.size()
                 && further.stream()

@@ -56,11 +56,9 @@ final class WrittenLists {
      * Returns the parts of a list with appended elements that an array stands for; none if it replaces the list.
      *
      * @param written the leaves of one field
+     * @param field the parts that the client has read there
      */
-    List<Part> keptBy(List<Leaf> written) {
-        String path = written.getFirst().path();
-        List<Part> field =
-                read.parts().filter(part -> part.leaf().path().equals(path)).toList();
+    List<Part> keptBy(List<Leaf> written, List<Part> field) {
         String value = field.stream()
                 .filter(part -> part.leaf().isValue())
                 .max(Comparator.comparing(Part::written))

@@ -277,6 +277,24 @@ class ListTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ['a','b'] | ['a','b','c'] | 'c' | ['a','b']
+            ['a','b'] | ['b','a']     | 'b' | ['a']
+            [1,2]     | [1,2,3]       | 3   | [1,2]
+            """)
+    void a_list_that_an_uninformed_put_has_replaced_on_purpose_keeps_the_rest_after_a_discard(
+            String appended, String written, String discarded, String rest) {
+        one.patch(appending(appended));
+        CausalContext seen = one.context();
+        one.patch(json("{'remove':['/log']}"));
+        two.put(document(written), seen);
+        assertLog(written);
+        one.patch(json("{'discard':{'/log':" + discarded + "}}"));
+        one.put(document(rest), one.context());
+        assertLog(rest);
+    }
+
     @Test
     void a_delete_removes_a_list_that_an_uninformed_put_has_written_back() {
         one.patch(appending("[1,2]"));
