@@ -365,8 +365,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         // again.
         Dot first = changed.getFirst().stamp().dot();
         CausalContext all = late.completing(isInformed && context.covers(first) ? read.withDot(first) : read);
-        ReadDocument asRead = late.countedAsIn(read, this).readBy(all, repeated).withoutExpired(path -> true);
-        DocumentEditor editor = edited(changed, asRead, isInformed);
+        DocumentEditor editor = edited(changed, late.countedAsIn(read, this).readBy(all, repeated), isInformed);
         if (repeated.isEmpty() && late.changes().isEmpty()) {
             return RewrittenLists.settled(editor.done(known, recent));
         }
@@ -399,7 +398,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         Map<Dot, CausalContext> unsettled = changes.unsettledIn(seen);
         Map<Dot, CausalContext> partlySettled = unsettled.isEmpty() ? Map.of() : changes.partlySettledIn(seen);
         List<Tally> counted = countedOnce(repeated, seen, unsettled);
-        return new ReadDocument(parts, seen, all, unsettled, partlySettled, counted, Set.of(), Set.of());
+        return new ReadDocument(parts, seen, all, unsettled, partlySettled, counted, Set.of());
     }
 
     /**
@@ -437,18 +436,14 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     /** Returns the document as a client reads it that has seen all its changes. */
     ReadDocument asItIs() {
-        return new ReadDocument(parts, context, context, Map.of(), Map.of(), tallies, Set.of(), Set.of());
+        return new ReadDocument(parts, context, context, Map.of(), Map.of(), tallies, Set.of());
     }
 
     /** Returns the document after everything in it was removed, because it has expired. */
     Document cleared(Stamp stamp) {
         DocumentEditor editor = new DocumentEditor(this, asItIs());
         editor.apply(new Stamped(Change.DELETE, stamp));
-        Document empty = editor.done(context.withDot(stamp.dot()), changes);
-        List<Part> noted = empty.parts.stream()
-                .map(part -> part.isRemovedBy(stamp) ? part.foundExpiredBy(stamp) : part)
-                .toList();
-        return new Document(empty.context, noted, empty.tallies, changes);
+        return editor.done(context.withDot(stamp.dot()), changes);
     }
 
     /** Whether both documents show something that the same change has written. */

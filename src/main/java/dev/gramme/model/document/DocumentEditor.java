@@ -134,7 +134,7 @@ final class DocumentEditor {
             for (int i = 0; i < field.size(); i++) {
                 Part part = field.get(i);
                 boolean isRead = read.contains(part);
-                if (read.hasExpired(part) || (isRead && !unchanged.contains(part.leaf()))) {
+                if (isRead && !unchanged.contains(part.leaf())) {
                     field.set(i, part.removedBy(stamp));
                 } else if (isRead && part.leaf().isElement()) {
                     unchangedElements.add(part.leaf().trace());

@@ -36,14 +36,6 @@ record Part(Leaf leaf, Stamp written, List<Removal> removals) {
         private static final Comparator<Removal> ORDER =
                 Comparator.comparing(Removal::by).thenComparing(Removal::written);
 
-        /** The {@code written} of a note that the part had expired. No client has seen this dot. */
-        private static final Dot EXPIRY = new Dot(0, 2);
-
-        /** Whether this only notes that {@code by} has removed the part because it had expired. */
-        boolean isExpiry() {
-            return written.equals(EXPIRY);
-        }
-
         /** Whether a client that has seen these changes has noticed the removal. */
         boolean isIn(CausalContext seen) {
             return seen.covers(by.dot()) && seen.covers(written);
@@ -88,16 +80,6 @@ record Part(Leaf leaf, Stamp written, List<Removal> removals) {
 
     Part removedBy(Stamp stamp) {
         return with(new Removal(stamp, written.dot()));
-    }
-
-    /** Notes why a change has removed the part. The note is a second removal, which older versions pass on unread. */
-    Part foundExpiredBy(Stamp stamp) {
-        return with(new Removal(stamp, Removal.EXPIRY));
-    }
-
-    /** Whether the removal notes the expiry of this very part, and was not copied from another. */
-    boolean isOwnExpiry(Removal removal) {
-        return removal.isExpiry() && removals.contains(new Removal(removal.by(), written.dot()));
     }
 
     Part withoutRemovals(Predicate<Removal> some) {

@@ -8,8 +8,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,7 +32,6 @@ import java.util.stream.Stream;
  * @param tallies of the document, as the client has read them
  * @param ignored parts that count as not read, so that the write leaves them alone: the appended elements that the
  *     client has kept ({@link WrittenLists})
- * @param expired parts that the client may have read, but that were cleared since; see {@link #withoutExpired}
  */
 record ReadDocument(
         List<Part> allParts,
@@ -41,39 +40,10 @@ record ReadDocument(
         Map<Dot, CausalContext> unsettled,
         Map<Dot, CausalContext> partlySettled,
         List<Tally> tallies,
-        Set<Part.Id> ignored,
-        Set<Part.Id> expired) {
+        Set<Part.Id> ignored) {
     /** Returns the document as if the client had not seen these parts. */
     ReadDocument ignoring(Set<Part.Id> some) {
-        return new ReadDocument(allParts, direct, seen, unsettled, partlySettled, tallies, some, expired);
-    }
-
-    /**
-     * Returns the document without what a change has cleared at these paths because it had expired. A client that reads
-     * an expired document gets its context, but none of its content. If its PUT happens to repeat some of that content,
-     * those fields would look unchanged, and stay removed. So they count as not read, and are written again.
-     */
-    ReadDocument withoutExpired(Predicate<String> paths) {
-        Set<Part.Id> cleared = new HashSet<>();
-        Set<Dot> clearing = new HashSet<>();
-        for (Part part : allParts) {
-            for (Removal removal : part.removals()) {
-                if (removal.isExpiry() && contains(part)) {
-                    clearing.add(removal.by().dot());
-                    if (paths.test(part.leaf().path())) {
-                        cleared.add(part.id());
-                    }
-                }
-            }
-        }
-        List<Tally> left = tallies.stream()
-                .filter(tally -> !(paths.test(tally.path()) && tally.isAllResetBy(clearing, seen)))
-                .toList();
-        return new ReadDocument(allParts, direct, seen, unsettled, partlySettled, left, ignored, cleared);
-    }
-
-    boolean hasExpired(Part part) {
-        return !expired.isEmpty() && expired.contains(part.id());
+        return new ReadDocument(allParts, direct, seen, unsettled, partlySettled, tallies, some);
     }
 
     /** Returns the parts that the client has read, in their order. */
@@ -90,7 +60,6 @@ record ReadDocument(
         CausalContext known = direct.covers(written) ? direct : seen;
         return known.covers(written)
                 && (ignored.isEmpty() || !ignored.contains(part.id()))
-                && !hasExpired(part)
                 && !(unsettled.isEmpty()
                                 ? part
                                 : part.withoutRemovals(
@@ -124,7 +93,7 @@ record ReadDocument(
         return unsettled.get(removal.written()) instanceof CausalContext replaced
                 && direct.covers(written)
                 && !replaced.covers(written)
-                && !replaced.equals(unsettled.get(written));
+                && !Objects.equals(replaced, unsettled.get(written));
     }
 
     /** Whether an unsettled write had replaced the part, so that the client saw that write's value, or none. */

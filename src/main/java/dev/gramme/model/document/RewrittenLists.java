@@ -105,8 +105,7 @@ final class RewrittenLists {
         if (parts.isEmpty()) {
             return Optional.empty();
         }
-        ReadDocument read = reads.computeIfAbsent(
-                write.dot(0), dot -> document.readBy(write.read()).withoutExpired(any -> true));
+        ReadDocument read = reads.computeIfAbsent(write.dot(0), dot -> document.readBy(write.read()));
         List<Part> field = fields.at(path).stream().filter(read::contains).toList();
         // A client has since removed some of the write's array. The rest may look like a copy although the array was
         // none, as [1,2,3] does without the 3. Taking it for one would lose elements, so leave it alone.

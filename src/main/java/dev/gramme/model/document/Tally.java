@@ -8,7 +8,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -191,12 +190,6 @@ record Tally(
     /** Whether it spans the dot, and a change that {@code seen} covers has replaced or removed that increment. */
     boolean isResetIn(CausalContext seen, Dot dot) {
         return spans(dot) && dot.counter() <= resetPointIn(seen).counter();
-    }
-
-    /** Whether one of these changes has replaced or removed all that a client with this context has seen of it. */
-    boolean isAllResetBy(Set<Dot> changes, CausalContext seen) {
-        long reset = resetPointAmong(changes::contains).counter();
-        return reset > 0 && reset >= lastKnownIn(seen).counter();
     }
 
     /**

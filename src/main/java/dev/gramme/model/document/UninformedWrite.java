@@ -135,12 +135,7 @@ final class UninformedWrite {
                 .filter(part -> part.written().equals(stamp))
                 .toList();
         Document before = withoutWrite();
-        // A field that an earlier settlement has found unchanged has expired with its original, and must not return.
-        Set<String> withdrawn = own.stream()
-                .filter(part -> part.isRemovedBy(stamp))
-                .map(part -> part.leaf().path())
-                .collect(Collectors.toSet());
-        ReadDocument read = before.readBy(write.read()).withoutExpired(path -> !withdrawn.contains(path));
+        ReadDocument read = before.readBy(write.read());
         Change change = Change.put(leavesToCompare(own, read)).written(document.knows(write.read()));
         DocumentEditor editor = new DocumentEditor(before, read);
         try {
@@ -194,7 +189,6 @@ final class UninformedWrite {
             // expired content.
             Part one = part.withoutRemovals(removal -> isDuplicate(part, removal)
                     || removal.by().equals(stamp)
-                            && !part.isOwnExpiry(removal)
                             && !removal.written().equals(part.written().dot()));
             Part original = one.withoutRemovals(removal -> removal.by().equals(stamp));
             parts.add(read.contains(original) ? original : one);

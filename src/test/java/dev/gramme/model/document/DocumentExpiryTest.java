@@ -76,52 +76,6 @@ class DocumentExpiryTest {
         assertThat(one.read()).isEqualTo(ADMIN);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"set", "increment"})
-    void a_put_writes_what_the_expired_document_held_although_another_change_has_cleared_it(String operation) {
-        String create = "{\"" + operation + "\":{\"/n\":1},\"add\":{\"/cart\":[\"tea\"]}}";
-        change(one, Change.patch(Bytes.utf8(create)), "", LIFE_MILLIS);
-        time.wallMillis += LIFE_MILLIS;
-        CausalContext notFound = one.context();
-        one.patch(VISIT);
-        one.put("{\"cart\":[\"tea\"],\"n\":1}", notFound);
-        assertThat(merged()).isEqualTo("{\"cart\":[\"tea\"],\"n\":1,\"visits\":1}");
-    }
-
-    @Test
-    void a_put_at_a_node_that_never_saw_the_expired_document_keeps_what_that_held_too() {
-        change(one, Change.put(Bytes.utf8(ADMIN)), "", LIFE_MILLIS);
-        time.wallMillis += LIFE_MILLIS;
-        two.put(ADMIN, one.context());
-        assertThat(merged()).isEqualTo(ADMIN);
-        one.patch(VISIT);
-        two.patch(VISIT);
-        assertThat(merged()).isEqualTo("{\"role\":\"admin\",\"visits\":2}");
-    }
-
-    @Test
-    void a_list_that_equals_an_expired_one_does_not_expire_with_it() {
-        change(one, Change.patch(Bytes.utf8("{\"append\":{\"/log\":[1,2]}}")), "", LIFE_MILLIS);
-        time.wallMillis += LIFE_MILLIS;
-        two.put("{\"log\":[1,2]}", one.context());
-        assertThat(merged()).isEqualTo("{\"log\":[1,2]}");
-    }
-
-    @Test
-    void a_settled_put_does_not_bring_its_fields_back_after_they_have_expired() {
-        change(one, Change.put(Bytes.utf8(ADMIN)), "", LIFE_MILLIS);
-        Change put = Change.put(Bytes.utf8(ADMIN));
-        two.change(TestReplica.change(put, "").withExpiry(time.wallMillis + LIFE_MILLIS), one.context());
-        merged();
-        one.patch(VISIT);
-        time.wallMillis += LIFE_MILLIS;
-        one.patch(VISIT);
-        TestReplica three = new TestReplica(3, time);
-        three.patch(VISIT);
-        one.receive(three);
-        assertThat(one.read()).isEqualTo("{\"visits\":2}");
-    }
-
     @Test
     void a_put_that_another_node_repeats_after_the_expiry_keeps_the_whole_document() {
         retryPutAcrossExpiry();
