@@ -38,7 +38,10 @@ final class RewrittenLists {
     private final ByPath<Part> fields;
     /** By the trace of a leaf, the changes that have removed all parts with that leaf, not counting copies. */
     private final Map<Leaf, Set<Stamp>> removersOfAll = new HashMap<>();
-    /** What the client of each uninformed write had read. Each is costly, and a document may have many lists. */
+    /**
+     * The document as the client of each uninformed write had read it. Each is costly, and a document may have many
+     * lists.
+     */
     private final Map<Dot, ReadDocument> reads = new HashMap<>();
 
     private final Set<Dot> uninformed;
@@ -169,7 +172,7 @@ final class RewrittenLists {
      * it is shown in preference to a value, and joined with another set.
      */
     private boolean supersedes(Copy longer, Copy shorter) {
-        Set<Part> shared = Set.copyOf(shorter.originals);
+        Set<Part> shared = new HashSet<>(shorter.originals);
         List<Part> further = longer.originals.stream()
                 .filter(original -> !shared.contains(original))
                 .toList();

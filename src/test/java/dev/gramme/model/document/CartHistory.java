@@ -34,7 +34,9 @@ final class CartHistory {
         EDIT,
         /** The same, but it has read the other side. */
         EDIT_ACROSS,
-        /** That client goes on with its answer's context. It drops tea, the credit, the log and all items but its last. */
+        /**
+         * That client goes on with its answer's context. It drops tea, the credit, the log and all items but its last.
+         */
         SAVE_AGAIN,
         /** The latest change reaches this side too. */
         RETRY,
