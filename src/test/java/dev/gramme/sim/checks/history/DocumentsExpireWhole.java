@@ -25,8 +25,8 @@ public final class DocumentsExpireWhole implements Checker {
         for (Documents.Shown shown : history.documents().shown()) {
             List<DocumentChange> changes =
                     history.documents().changesOf(shown.read().key());
-            if (changes.stream().allMatch(DocumentsExpireWhole::expires)) {
-                history.tally().judged(getClass(), changes.isEmpty() ? 0 : 1);
+            if (!changes.isEmpty() && changes.stream().allMatch(DocumentsExpireWhole::expires)) {
+                history.tally().judged(getClass(), 1);
                 if (showsImmortal(shown.read())) {
                     found.add(shown.read().describe() + " shows a document that never expires: " + shown.content());
                 }
