@@ -59,7 +59,8 @@ final class Namespace implements AutoCloseable {
     String awaitJob(String job) {
         String end = shell.await(
                 "kubectl get job " + job + " -o jsonpath='{.status.conditions[*].type}' | grep -E 'Complete|Failed'");
-        String log = shell.run("kubectl logs job/" + job);
+        // A job retries if its first pod starts before the service has endpoints, so read the logs of all its pods.
+        String log = shell.run("kubectl logs --tail=-1 -l job-name=" + job);
         assertThat(end).as(log).contains("Complete");
         return log;
     }
