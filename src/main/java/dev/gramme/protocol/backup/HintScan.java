@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a node's hints of one partition for a backup. The pages follow {@link Key#compareEncoded}, in which hints are
- * stored, and each key comes once, with its hints for all owners merged. An empty hint is a <em>pointer</em>: it stands
- * for the state that this node has stored for the key, so that an owner need not store that twice.
+ * stored, and each key comes once, with its hints for all owners merged. An empty hint is a
+ * pointer (see {@code protocol.hints}).
  *
  * @param ownStates resolves the hints that only point to this node's own state of their key
  * @param isOwner whether the backup reads those states anyway, so that such pointers can be left out

@@ -32,8 +32,8 @@
  * incomplete, because R + W &gt; N relies on owners that hold all that they have acknowledged.
  *
  * <p><b>Ownership.</b> A node that owns the partition by neither ring stores nothing as an owner, and tells the sender
- * so. An owner may keep hints for other owners too. Such a hint is normally an empty <em>pointer</em>, which stands for
- * the node's own state of the key. Hints survive when a change of the ring makes an owner a fallback or a fallback an
+ * so. An owner may keep hints for other owners too. Such a hint is normally an empty <em>pointer</em>
+ * (see {@code protocol.hints}). Hints survive when a change of the ring makes an owner a fallback or a fallback an
  * owner ({@code HintWriter}).
  *
  * <p><b>Many keys at once.</b> {@link PartitionWriter} merges whole pages of a partition in the same
