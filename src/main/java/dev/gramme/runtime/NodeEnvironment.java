@@ -81,6 +81,10 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private volatile ClusterView view;
     private volatile Catalogue buckets = Catalogue.EMPTY;
     private volatile @Nullable AccessKeyTable accessKeys;
+
+    /** The latest access keys, if the disk has refused them. Only the tasks of {@link #afterWrites} change this. */
+    private volatile @Nullable AccessKeyTable refusedKeys;
+
     private volatile @Nullable Connections connections;
     private final AtomicLong waitingBytes = new AtomicLong();
 
@@ -254,23 +258,35 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
             connections().openAccess().warning().ifPresent(LOG::warn);
         }
         afterWrites(() -> {
-            if (!isKnown) {
-                save(published);
+            if (isKnown && refusedKeys == null) {
+                notifyControl(new ControlEvent.AccessKeysSaved(published));
+            } else {
+                saveAccessKeys(published);
             }
-            notifyControl(new ControlEvent.AccessKeysSaved(published));
         });
     }
 
-    private void save(AccessKeyTable published) {
+    private void saveAccessKeys(AccessKeyTable keys) {
         try {
-            storage.saveAccessKeys(AccessKeyCodec.encode(published).array());
+            storage.saveAccessKeys(AccessKeyCodec.encode(keys).array());
+            refusedKeys = null;
+            notifyControl(new ControlEvent.AccessKeysSaved(keys));
         } catch (UncheckedIOException e) {
-            // A full disk must not stop the node. But if there are no other members to correct it, a removed key may be
-            // valid again after a restart.
-            LOG.errorf(
-                    e,
-                    "the access keys could not be written to the disk; this node uses them until it is restarted, and"
-                            + " then gets them again from the other nodes");
+            // A full disk must not stop the node, so it uses the keys. But a restart would bring a removed key back, so
+            // it confirms them to nobody until a retry has succeeded.
+            if (refusedKeys == null) {
+                LOG.errorf(
+                        e,
+                        "the access keys could not be written to the disk; the node uses them and keeps trying, but"
+                                + " does not count towards the majority that must confirm them");
+            }
+            refusedKeys = keys;
+        }
+    }
+
+    private void retryAccessKeys() {
+        if (refusedKeys instanceof AccessKeyTable keys) {
+            saveAccessKeys(keys);
         }
     }
 
@@ -313,6 +329,9 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         onSnapshot.accept(cluster);
         if (persistedBuckets.isBehind()) {
             afterWrites(this::saveBuckets);
+        }
+        if (refusedKeys != null) {
+            afterWrites(this::retryAccessKeys);
         }
         if (view.sites().areApart()) {
             siteMetrics.update(

@@ -68,9 +68,8 @@ public sealed interface ControlEvent extends Event {
     record CompareAccessKeys(long request, boolean toAll) implements ControlEvent {}
 
     /**
-     * The table of an {@link ControlEffect.PublishAccessKeys} is on the disk, or the disk has refused it. The node then
-     * gossips the table's digest, which confirms the change to other members. A refusal is reported too, because a full
-     * disk must not stop the node; after a restart it gets the keys from the others again.
+     * The table of an {@link ControlEffect.PublishAccessKeys} is on the disk. The node then gossips the table's digest,
+     * which confirms the change to other members. If the disk refuses the table, this follows only after a retry.
      */
     record AccessKeysSaved(AccessKeyTable accessKeys) implements ControlEvent {}
 
