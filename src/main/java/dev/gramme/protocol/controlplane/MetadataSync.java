@@ -192,6 +192,11 @@ final class MetadataSync {
         }
         boolean takesKeys = theirKeys != null && !isOfAnotherRing(from, gossip) && !isBehind(from);
         if (theirKeys != null && takesKeys) {
+            if (accessKeys.table().isOpen()) {
+                // The members that matched this node so far had no keys either, so they have lost or missed them too.
+                // They could not say so, because a digest without keys never has the mark.
+                keyAgreement.forgetWitnesses();
+            }
             accessKeys.merge(theirKeys, effects);
         }
         // The keys travel with every page of the catalogue, so a page without keys says that the sender has none. A

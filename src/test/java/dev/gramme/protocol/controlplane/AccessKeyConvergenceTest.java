@@ -10,10 +10,19 @@ import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.compat.OlderCatalogue;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.cluster.Gossip;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
+import dev.gramme.protocol.message.cluster.Rumour;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,6 +110,56 @@ class AccessKeyConvergenceTest {
         cluster.run(1_000);
         assertEquals(List.of(cluster.at(1).accessKeys), published(wiped));
         assertEquals(List.of(cluster.at(1).accessKeys), published(alsoWiped));
+    }
+
+    @Test
+    void a_node_that_lost_its_disk_does_not_count_a_member_whose_keys_it_has_ignored() {
+        ControlCluster three = new ControlCluster(3, 1);
+        three.startAll();
+        three.run(500);
+        Process member = three.at(1);
+        change(member, new AccessKeyChange.Install(FIRST, false));
+        three.run(500);
+        three.kill(2);
+        three.isolate(2);
+        Process wiped = three.start(2);
+
+        for (boolean withKeys : List.of(false, true)) {
+            wiped.handle(new ControlEvent.Received(member.id, syncOfUnsettled(member, withKeys)));
+            three.run(100);
+        }
+
+        assertEquals(1, wiped.plane.view().topology().settled().version());
+        assertEquals(List.of(), published(wiped));
+    }
+
+    /** Returns a sync with the member's ring, although its descriptor does not say yet that it has settled on it. */
+    private static Message.Sync syncOfUnsettled(Process member, boolean withKeys) {
+        Ring ring = member.plane.view().topology().settled();
+        MemberDescriptor unsettled = new MemberDescriptor(
+                member.id,
+                member.bootId,
+                1,
+                MemberDescriptor.ServingState.SERVING,
+                member.address,
+                "",
+                "",
+                100,
+                true,
+                MessageCodec.FORMAT,
+                "test",
+                0,
+                TransitionProgress.NONE);
+        return new Message.Sync(
+                "test",
+                ring.partitions(),
+                ring.replicas(),
+                0,
+                0,
+                new Gossip(member.bootId, 1, 1, 1, List.of(new Rumour.Alive(unsettled))),
+                new RingSnapshot(ring, null, List.of()),
+                withKeys ? OlderCatalogue.pageOf(List.of()) : null,
+                withKeys ? member.accessKeys : null);
     }
 
     @Test

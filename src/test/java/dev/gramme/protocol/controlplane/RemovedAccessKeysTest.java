@@ -173,6 +173,26 @@ class RemovedAccessKeysTest {
     }
 
     @Test
+    void a_wiped_node_without_keys_is_no_witness_for_another() {
+        ControlCluster cluster = withoutFirstKey(5);
+        assertEquals(State.DONE, ask(cluster, cluster.at(1), "boss", add("leaked")));
+        cluster.isolate(3);
+        cluster.isolate(4);
+        assertEquals(State.DONE, ask(cluster, cluster.at(1), "boss", new AccessKeyChange.Remove("leaked")));
+        // Only n5 still knows of the removal. The two wiped nodes meet, and find that their empty tables are equal.
+        cluster.kill(5);
+        cluster.startEmpty(1, AccessKeyTable.OPEN);
+        cluster.startEmpty(2, AccessKeyTable.OPEN);
+        cluster.run(1_000);
+        cluster.kill(2);
+        cluster.healLinks();
+        cluster.run(10_000);
+
+        assertEquals(1, cluster.at(1).accessKeys.named("leaked").size());
+        assertEquals(State.REFUSED, ask(cluster, cluster.at(1), "leaked", add("taken-back")));
+    }
+
+    @Test
     void only_members_that_were_away_are_named_as_unaware_of_the_first_key() {
         ControlCluster cluster = new ControlCluster(3, 1);
         cluster.startEmpty(1, AccessKeyTable.OPEN);

@@ -128,6 +128,11 @@ public final class KeyAgreement {
      */
     public void membersLost() {
         areMembersLost = true;
+        forgetWitnesses();
+    }
+
+    /** No member counts towards a majority until it has shown again that it has the same keys. */
+    public void forgetWitnesses() {
         remembering.clear();
     }
 
