@@ -6,6 +6,7 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.deletion.BackgroundDelete;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;
 import java.util.Iterator;
@@ -47,14 +48,22 @@ final class DeletedTables {
             done.run();
             return;
         }
-        BucketProperties bucket = buckets.next();
+        empty(buckets.next(), /* cancellations= */ 0, () -> empty(buckets, done));
+    }
+
+    private void empty(BucketProperties bucket, int cancellations, Runnable next) {
         KeyRange items = KeyRange.all(bucket.bucket()).in(bucket);
-        // The id is the same each time, so a repeated call only reports on the delete that exists already.
-        deletes.begin(TableBuckets.idOfEmptying(bucket), items, bucket.ownersToMeetWrites(view.get()), answer -> {
-            if (answer instanceof DeleteAnswer.Found found && found.delete().isOver() && isUnchanged(bucket)) {
-                node.learn(List.of(TableAgreement.emptied(bucket)), () -> empty(buckets, done));
+        // The ids are the same each time, so a repeated call only reports on the deletes that exist already.
+        String id = TableBuckets.idOfEmptying(bucket) + (cancellations == 0 ? "" : Integer.toHexString(cancellations));
+        deletes.begin(id, items, bucket.ownersToMeetWrites(view.get()), answer -> {
+            if (!(answer instanceof DeleteAnswer.Found found && found.delete().isOver() && isUnchanged(bucket))) {
+                next.run();
+            } else if (found.delete().state() == BackgroundDelete.State.CANCELLED) {
+                // An operator has cancelled the delete. That does not bring the table back, and its remaining items
+                // would take up space forever, so another delete follows.
+                empty(bucket, cancellations + 1, next);
             } else {
-                empty(buckets, done);
+                node.learn(List.of(TableAgreement.emptied(bucket)), next);
             }
         });
     }

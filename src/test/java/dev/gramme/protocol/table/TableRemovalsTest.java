@@ -116,6 +116,34 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
     }
 
     @Test
+    void a_deleted_table_is_emptied_although_its_background_delete_was_cancelled() {
+        FaultyClient client = new FaultyClient(this);
+        client.fails = command -> command.key().equals(ANN);
+        BackgroundDeletes deletes = new BackgroundDeletes(
+                self,
+                nodes.ring.partitions(),
+                new DeletionSettings(2, 100, 100, 100, 1_000, 3_000),
+                client,
+                new TestBudget());
+        bucket = bucket.retired().at(2);
+        nodes.bucket(bucket);
+        DeletedTables tables = new DeletedTables(this, nodes::view, deletes);
+        for (int cancelled = 0; cancelled < 2; cancelled++) {
+            tables.empty(() -> {});
+            timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
+            deletes.cancel(deletes.running().getFirst().id(), answer -> {});
+            timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
+            assertThat(deletes.running()).isEmpty();
+        }
+
+        client.fails = command -> false;
+        tables.empty(() -> {});
+        timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
+
+        assertThat(nodes.held(self, ANN).values()).isEmpty();
+    }
+
+    @Test
     void an_item_stays_if_expiry_is_disabled_during_the_scan() {
         after(
                 0,
