@@ -15,8 +15,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Scrubs the hint file. It checks that each hint has a well-formed key, and a state that matches its checksum and
- * digest.
+ * Scrubs the hint file. It checks that the file has its last commit, and that each hint has a well-formed key, and a
+ * state that matches its checksum and digest.
  */
 final class HintCheck extends FileCheck {
     private final HintFile hints;
@@ -44,7 +44,12 @@ final class HintCheck extends FileCheck {
     @Override
     Slices resume(ReadOnlyStoreFile bytes, StateFile.FileVersion version) {
         StateFile file = StateFile.openReadOnly(path, bytes, HintFile.ROWS);
-        return end -> file == null ? ScrubSlice.NOTHING : read(file, end);
+        if (file == null || file.fileVersion().isShorterThan(version)) {
+            // A truncated file opens silently at an older version, whose hints are all intact.
+            throw new StoreBrokenException("the file " + path + " has lost its end: it has "
+                    + (file == null ? "nothing" : file.fileVersion()) + ", and should have at least " + version);
+        }
+        return end -> read(file, end);
     }
 
     private ScrubSlice read(StateFile file, long end) {

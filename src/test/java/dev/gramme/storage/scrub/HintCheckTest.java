@@ -10,6 +10,7 @@ import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.hint.HintFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -76,5 +77,18 @@ class HintCheckTest {
         assertThat(file.compact(bytes -> true)).isTrue();
 
         assertThat(readRest()).isEqualTo(HINTS);
+    }
+
+    @Test
+    void an_open_file_that_went_back_to_an_older_version_is_found() throws IOException {
+        check.close();
+        byte[] older = Files.readAllBytes(check.path);
+        VersionSet hint = Fixture.state(1, "lost");
+        Fixture.persistNow(
+                storage, new Mutation.SetHint(Fixture.partition(HINTS), Fixture.key(HINTS), Fixture.OTHER, hint));
+        assertThat(storage.checkpoint()).isTrue();
+        Files.write(check.path, older);
+
+        assertThat(check.next().found().toString()).contains("has lost its end");
     }
 }
