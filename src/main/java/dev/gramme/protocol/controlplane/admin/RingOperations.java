@@ -78,7 +78,9 @@ public final class RingOperations {
     }
 
     public void received(ControlEvent.PartitionReceived received) {
-        transferRefusals.resolved(received.partition());
+        if (isCurrentChange(received.proposal())) {
+            transferRefusals.resolved(received.partition());
+        }
     }
 
     public void progressed(ControlEvent.TransferProgressed progressed) {

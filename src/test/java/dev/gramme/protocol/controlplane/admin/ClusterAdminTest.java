@@ -492,6 +492,17 @@ class ClusterAdminTest {
     }
 
     @Test
+    void a_partition_that_arrives_for_an_earlier_change_does_not_hide_a_refusal() {
+        assertEquals("", stage(StagedChange.Kind.WEIGHT, N1, 200, null));
+        commit();
+        agreement.handle(new ControlEvent.TransferRefused(proposal().id(), 10, N2, ReplicaStatus.STORAGE_BROKEN), NOW);
+
+        agreement.handle(new ControlEvent.PartitionReceived(new Proposal.Id(99, N4, 1), 10, 5, 5), NOW);
+
+        assertContains(waitingFor(), "n2 can't read its store of partitions [10],");
+    }
+
+    @Test
     void a_failed_write_holds_the_phase_back_and_is_repeated() {
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
         RingPlan plan = plan();
