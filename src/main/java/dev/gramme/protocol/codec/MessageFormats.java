@@ -193,7 +193,7 @@ final class MessageFormats {
      */
     private static int ofState(VersionSet state) {
         if (state.hasResentWrites()) {
-            return Formats.HEDGED_WRITES;
+            return max(Formats.HEDGED_WRITES, ofRegister(state));
         }
         for (Version sibling : state.siblings()) {
             if (sibling.content().isOfDocument()) {
