@@ -10,6 +10,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
@@ -23,7 +28,9 @@ import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.LatencySignal;
 import dev.gramme.storage.Fixture;
+import java.util.BitSet;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -205,5 +212,26 @@ class HintExpiryTest {
 
         assertTrue(cluster.count(MetricEvent.HINT_BOUND_MET) > 0);
         assertEquals(0, cluster.count(MetricEvent.HINT_RETIRED));
+    }
+
+    @Test
+    void a_node_outside_the_ring_keeps_its_hints_until_the_ring_change_has_ended() {
+        MiniCluster four = four(new HintLimits(1 << 20, 10 * AGE_MILLIS));
+        List<NodeId> owners = four.owners(KEY);
+        NodeId holder = four.nonOwner(KEY);
+        four.down(owners.get(2));
+        four.put(owners.get(0), KEY, CausalContext.EMPTY, "v");
+        Ring without = Claim.change(
+                four.ring, owners.stream().map(four.ring.members()::get).toList());
+        Proposal removal = new Proposal(1, owners.get(0), four.ring.version(), without, new TreeSet<>(List.of(holder)));
+
+        four.setTopology(holder, Topologies.of(1, four.ring, removal, Phase.PREPARED, false, new BitSet()));
+        four.pass(2 * HintExpiry.OUTSIDE_MILLIS);
+        assertEquals(1, four.hints(owners.get(2)));
+        assertEquals(0, four.count(MetricEvent.HINT_RETIRED));
+
+        four.setTopology(holder, Topologies.of(2, without, null, null, false, new BitSet()));
+        four.pass(HintExpiry.OUTSIDE_MILLIS);
+        assertEquals(1, four.count(MetricEvent.HINT_RETIRED));
     }
 }
