@@ -2,15 +2,19 @@ package dev.gramme.http.rest;
 
 import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.problem.ProblemKind;
+import dev.gramme.model.document.Expiry;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.vertx.core.MultiMap;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads {@code Gramme-Context}, the opaque causal context. A client that merges several reads sends all their contexts,
@@ -61,10 +65,15 @@ public final class ContextHeader {
     /** Returns the context that a client gets with this read. */
     public static String encode(GetOutcome.Read read, Key key, VectorClocks contexts) {
         VersionSet versions = read.versions();
-        ClientContext seen = new ClientContext(versions.context(), versions.latestTime(), read.fastest());
+        ClientContext seen = new ClientContext(
+                versions.context(), versions.latestTime(), read.fastest(), unexpiredIn(read, key, contexts));
         return versions.siblings().size() == 1
                 ? encode(seen, versions.siblings().getFirst().dot(), key, contexts)
                 : contexts.encode(key, seen);
+    }
+
+    private static @Nullable CausalContext unexpiredIn(GetOutcome.Read read, Key key, VectorClocks contexts) {
+        return contexts.policy(key) == ConflictPolicy.MERGE ? Expiry.unexpiredIn(read) : null;
     }
 
     /** Returns the context that a client gets with the version that it has read or written. */

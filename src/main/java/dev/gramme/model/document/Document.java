@@ -446,6 +446,28 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return editor.done(context.withDot(stamp.dot()), changes);
     }
 
+    /**
+     * Returns the document after a PUT has removed what its client's read hid as expired. Another change may have
+     * cleared that content already, but only the PUT's own removal keeps it out of the comparison in {@link #with}.
+     *
+     * @param unexpired the part of {@code seen} whose content the client got
+     */
+    Document clearedFor(Stamp put, CausalContext seen, CausalContext unexpired) {
+        ReadDocument read = readBy(seen);
+        CausalContext shown = unexpired.join(changes.readBefore(unexpired));
+        List<Part> left = new ArrayList<>(parts);
+        left.replaceAll(
+                part -> read.contains(part) && !shown.covers(part.written().dot()) ? part.removedBy(put) : part);
+        List<Tally> reset = new ArrayList<>(tallies);
+        reset.replaceAll(tally -> {
+            Tally.Point last = tally.lastSeenIn(read.seen());
+            return last.counter() > shown.contiguousCounterOf(tally.actor())
+                    ? tally.resetBy(put.dot(), read.seen(), last)
+                    : tally;
+        });
+        return new Document(context.withDot(put.dot()), left, reset, changes);
+    }
+
     /** Whether both documents show something that the same change has written. */
     boolean sharesContentWith(Document other, ResentChanges resent) {
         Set<Part.Id> own = parts.stream().filter(Part::isLive).map(Part::id).collect(Collectors.toSet());

@@ -253,8 +253,27 @@ public final class DocumentState {
         return expiresMillis;
     }
 
-    /** A change with the dot that its coordinator has minted for it. */
-    public record Asked(Dot dot, Action action) {}
+    /**
+     * Returns the context with which this node carries out a client's write. If the client's read has hidden expired
+     * content that this node lacks, that content is left out. A PUT would otherwise be an {@link UninformedWrite}, and
+     * be compared with that content when it is settled. The content needs no removal, because it has expired.
+     *
+     * @param unexpired see {@link Expiry#unexpiredIn}
+     */
+    public CausalContext contextOfWrite(CausalContext seen, @Nullable CausalContext unexpired) {
+        return unexpired == null ? seen : seen.intersection(document.context().join(unexpired));
+    }
+
+    /**
+     * A change with the dot that its coordinator has minted for it.
+     *
+     * @param unexpired of the read on which a PUT builds; see {@link Expiry#unexpiredIn}
+     */
+    public record Asked(Dot dot, Action action, @Nullable CausalContext unexpired) {
+        public Asked(Dot dot, Action action) {
+            this(dot, action, null);
+        }
+    }
 
     /**
      * Returns the document after changes that share a version.
@@ -308,10 +327,16 @@ public final class DocumentState {
             throw new RefusedChangeException(Document.OUTDATED);
         }
         DocumentLimits.checkContext(change, seen, state.context());
+        CausalContext read = seen;
+        if (asked.getFirst().unexpired() instanceof CausalContext unexpired) {
+            before = before.clearedFor(changes.getFirst().stamp(), seen, unexpired);
+            // An uninformed PUT is later compared with the context in its log entry, which must cover nothing expired.
+            read = document.knows(seen) ? seen : unexpired;
+        }
         Encoded after = DocumentLimits.withShortHistory(
                 before.with(
                         changes,
-                        seen,
+                        read,
                         group(asked, time),
                         ResentChanges.of(state),
                         window,

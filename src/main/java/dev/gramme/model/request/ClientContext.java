@@ -15,12 +15,22 @@ import org.jspecify.annotations.Nullable;
  *     whatever the coordinator's clock says
  * @param fastest the replica that answered the read first, and so is preferred as coordinator of the write; null if
  *     unknown
+ * @param unexpired null unless the read has hidden expired content of a document. Then it is the part of {@code seen}
+ *     whose content the client got, which is empty after a 404
  */
 public record ClientContext(
-        CausalContext seen, long time, @Nullable NodeId fastest) {
+        CausalContext seen,
+        long time,
+        @Nullable NodeId fastest,
+        @Nullable CausalContext unexpired) {
     public static final ClientContext NONE = new ClientContext(CausalContext.EMPTY, 0, null);
 
     private static final int MAX_SHORT_ENTRIES = 32;
+
+    /** The context of a read that has hidden nothing, or of a write. */
+    public ClientContext(CausalContext seen, long time, @Nullable NodeId fastest) {
+        this(seen, time, fastest, null);
+    }
 
     public boolean isLong() {
         return seen.size() + seen.ranges().size() > MAX_SHORT_ENTRIES;
@@ -41,6 +51,13 @@ public record ClientContext(
     /** Returns a context that covers both. */
     public ClientContext join(ClientContext other) {
         return new ClientContext(
-                seen.join(other.seen), Math.max(time, other.time), fastest == null ? other.fastest : fastest);
+                seen.join(other.seen),
+                Math.max(time, other.time),
+                fastest == null ? other.fastest : fastest,
+                unexpired == null && other.unexpired == null ? null : shown().join(other.shown()));
+    }
+
+    private CausalContext shown() {
+        return unexpired == null ? seen : unexpired;
     }
 }

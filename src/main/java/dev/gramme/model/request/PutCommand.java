@@ -8,6 +8,7 @@ import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client's put, delete or patch: Dynamo's {@code put(key, context, object)}. The node that receives the request,
@@ -116,6 +117,16 @@ public record PutCommand(
     /** Returns the command with what a read has found. */
     public PutCommand withFound(GetOutcome.Read read) {
         return withMode(new WriteMode.AfterRead(read.replicaState(), read.fence()));
+    }
+
+    /** Returns the command, which has its read, with a {@link ClientContext#unexpired}. */
+    public PutCommand withUnexpired(@Nullable CausalContext unexpired) {
+        return mode instanceof WriteMode.AfterRead read ? withMode(read.withUnexpired(unexpired)) : this;
+    }
+
+    /** Returns the {@link ClientContext#unexpired} that belongs to {@code seen}. */
+    public @Nullable CausalContext unexpired() {
+        return mode instanceof WriteMode.AfterRead read ? read.unexpired() : null;
     }
 
     public PutCommand withMode(WriteMode other) {

@@ -1,8 +1,10 @@
 package dev.gramme.model.request;
 
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Says which state (set of siblings) of its key a {@link PutCommand} is applied to: the coordinator's own
@@ -25,10 +27,17 @@ public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead,
      * @param returnsValue whether the outcome should show the document as this change has left it
      * @param isOutline whether {@code state} comes without its siblings, because the coordinator probably has them. It
      *     is then never merged, and a coordinator that {@linkplain #isKnownTo lacks something} refuses the command
+     * @param unexpired for the PUT of a document, the {@link ClientContext#unexpired} of the command's context
      */
-    record AfterRead(VersionSet state, PurgeFence fence, boolean returnsValue, boolean isOutline) implements WriteMode {
+    record AfterRead(
+            VersionSet state,
+            PurgeFence fence,
+            boolean returnsValue,
+            boolean isOutline,
+            @Nullable CausalContext unexpired)
+            implements WriteMode {
         public AfterRead(VersionSet state, PurgeFence fence, boolean returnsValue) {
-            this(state, fence, returnsValue, false);
+            this(state, fence, returnsValue, false, null);
         }
 
         public AfterRead(VersionSet state, PurgeFence fence) {
@@ -36,12 +45,16 @@ public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead,
         }
 
         public AfterRead returningValue(boolean returns) {
-            return new AfterRead(state, fence, returns, isOutline);
+            return new AfterRead(state, fence, returns, isOutline, unexpired);
+        }
+
+        public AfterRead withUnexpired(@Nullable CausalContext other) {
+            return new AfterRead(state, fence, returnsValue, isOutline, other);
         }
 
         public AfterRead outline() {
             return new AfterRead(
-                    new VersionSet(state.context(), List.of(), state.replaced()), fence, returnsValue, true);
+                    new VersionSet(state.context(), List.of(), state.replaced()), fence, returnsValue, true, unexpired);
         }
 
         /** Whether a replica's state has all versions and remembered writes of this read, or later ones. */

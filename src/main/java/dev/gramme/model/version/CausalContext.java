@@ -313,6 +313,30 @@ public final class CausalContext {
         return new CausalContext(Arrays.copyOf(joinedActors, size), Arrays.copyOf(joinedCounters, size), List.of());
     }
 
+    /** Returns the dots that both contexts cover. */
+    public CausalContext intersection(CausalContext other) {
+        List<DotRange> both = new ArrayList<>();
+        List<DotRange> theirs = other.allRanges();
+        for (DotRange own : allRanges()) {
+            for (DotRange range : theirs) {
+                long first = Math.max(own.first(), range.first());
+                long last = Math.min(own.last(), range.last());
+                if (own.actor() == range.actor() && first <= last) {
+                    both.add(new DotRange(own.actor(), first, last));
+                }
+            }
+        }
+        return EMPTY.withRanges(both);
+    }
+
+    private List<DotRange> allRanges() {
+        List<DotRange> all = new ArrayList<>(ranges);
+        for (int i = 0; i < actors.length; i++) {
+            all.add(new DotRange(actors[i], 1, counters[i]));
+        }
+        return all;
+    }
+
     /** Compares the next actors of two vectors that are being merged. A vector that has ended comes last. */
     private int compareAt(int i, CausalContext other, int j) {
         if (i == actors.length) {

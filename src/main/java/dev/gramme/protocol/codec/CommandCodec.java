@@ -181,6 +181,13 @@ public final class CommandCodec {
                 if (format >= Formats.DOCUMENT_DELTAS) {
                     out.flag(read.isOutline());
                 }
+                if (format >= Formats.EXPIRED_READS) {
+                    out.flag(read.unexpired() != null);
+                    if (read.unexpired() instanceof CausalContext unexpired) {
+                        ContextCodec.writeContext(out, unexpired);
+                        ContextCodec.writeRanges(out, unexpired);
+                    }
+                }
                 out.flag(false);
             }
             case Preconditions preconditions ->
@@ -250,7 +257,10 @@ public final class CommandCodec {
                     StateCodec.read(in),
                     fence,
                     format >= Formats.RETURNED_DOCUMENTS && in.flag("whether the document is returned"),
-                    format >= Formats.DOCUMENT_DELTAS && in.flag("whether the read is an outline"));
+                    format >= Formats.DOCUMENT_DELTAS && in.flag("whether the read is an outline"),
+                    format >= Formats.EXPIRED_READS && in.flag("whether the client's read hid expired content")
+                            ? ContextCodec.readRanges(in, ContextCodec.readContext(in))
+                            : null);
         }
         if (format >= Formats.STRONG_BUCKETS && in.flag("whether the bucket is strong")) {
             // Later formats have added kinds, which are malformed in an earlier one.

@@ -30,8 +30,8 @@ import javax.crypto.Mac;
  *
  * <ul>
  *   <li>its format (1 byte) and the length of the payload;
- *   <li>the payload: the vector of the context, in format 2 also the dots beyond it, in format 3 their ranges, the
- *       time, and the fastest node;
+ *   <li>the payload: the vector of the context, in format 2 also the dots beyond it, from format 3 on their ranges,
+ *       the time, the fastest node, and in format 4 the vector and ranges of {@link ClientContext#unexpired};
  *   <li>the CRC32C of all that (4 bytes). It protects nothing, but tells a damaged token from a valid one for another
  *       key;
  *   <li>the first 16 bytes of the HMAC over the format, the name of the bucket, a byte that no bucket name contains (a
@@ -40,15 +40,17 @@ import javax.crypto.Mac;
  * </ul>
  *
  * <p>A token has format 2 only if its context has dots beyond the vector, and format 3 only if these form long ranges.
+ * It has format 4 only if the read has hidden expired content of a document.
  *
  * <p>Immutable and thread-safe: each use clones a keyed {@link Mac} that nothing changes.
  */
 public final class ContextToken {
     /** The newest format that this version understands. */
-    public static final int FORMAT = 3;
+    public static final int FORMAT = 4;
 
     private static final int FORMAT_OF_VECTORS = 1;
     private static final int FORMAT_OF_DOTS = 2;
+    private static final int FORMAT_OF_RANGES = 3;
     /**
      * Longer tokens are refused unread. A context has an entry of about 12 bytes for each actor that has ever written
      * the key.
@@ -89,9 +91,10 @@ public final class ContextToken {
      * @param understood the newest format of messages that all members understand
      */
     public ContextToken forMembers(int understood) {
-        return understood >= Formats.RANGES
-                ? this
-                : new ContextToken(prototypes, understood >= Formats.DOTS ? FORMAT_OF_DOTS : FORMAT_OF_VECTORS);
+        if (understood >= Formats.RANGES) {
+            return understood >= Formats.EXPIRED_READS ? this : new ContextToken(prototypes, FORMAT_OF_RANGES);
+        }
+        return new ContextToken(prototypes, understood >= Formats.DOTS ? FORMAT_OF_DOTS : FORMAT_OF_VECTORS);
     }
 
     public String encode(Key key, ClientContext context) {
@@ -100,7 +103,8 @@ public final class ContextToken {
             case FORMAT_OF_DOTS -> context.seen().withoutLongRanges();
             default -> context.seen();
         };
-        int format = seen.ranges().isEmpty() ? FORMAT_OF_VECTORS : seen.hasLongRanges() ? FORMAT : FORMAT_OF_DOTS;
+        CausalContext unexpired = newest == FORMAT ? context.unexpired() : null;
+        int format = unexpired == null ? formatOf(seen) : FORMAT;
         ByteWriter payload = new ByteWriter(48 + 18 * seen.size());
         ContextCodec.writeContext(payload, seen);
         if (format == FORMAT_OF_DOTS) {
@@ -110,6 +114,10 @@ public final class ContextToken {
         }
         payload.int64(context.time());
         FieldCodec.writeNodeOrNone(payload, context.fastest());
+        if (unexpired != null) {
+            ContextCodec.writeContext(payload, unexpired);
+            ContextCodec.writeRanges(payload, unexpired);
+        }
 
         ByteWriter token = new ByteWriter(payload.size() + 8 + CHECKSUM_BYTES + MAC_BYTES);
         token.u8(format).count(payload.size()).raw(payload.array(), 0, payload.size());
@@ -117,6 +125,10 @@ public final class ContextToken {
         token.raw(mac(prototypes.getFirst(), format, key, payload.array(), 0, payload.size()), 0, MAC_BYTES);
         byte[] exact = Arrays.copyOf(token.array(), token.size());
         return Base64.getUrlEncoder().withoutPadding().encodeToString(exact);
+    }
+
+    private static int formatOf(CausalContext seen) {
+        return seen.ranges().isEmpty() ? FORMAT_OF_VECTORS : seen.hasLongRanges() ? FORMAT_OF_RANGES : FORMAT_OF_DOTS;
     }
 
     /**
@@ -190,8 +202,9 @@ public final class ContextToken {
         };
         long time = in.int64("time");
         NodeId fastest = FieldCodec.readNodeOrNone(in);
+        CausalContext unexpired = format == FORMAT ? ContextCodec.readRanges(in, ContextCodec.readContext(in)) : null;
         in.end("the context");
-        return new ClientContext(seen, time, fastest);
+        return new ClientContext(seen, time, fastest, unexpired);
     }
 
     private static byte[] mac(Mac prototype, int format, Key key, byte[] array, int offset, int length) {

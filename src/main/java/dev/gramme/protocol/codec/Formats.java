@@ -240,5 +240,8 @@ public final class Formats {
     /** No new message: such members can settle a document's PUT whose node knew its read only through another PUT. */
     public static final int CHAINED_PUTS = 19;
 
+    /** Contexts and PUTs that say which part of a document's read had not expired. */
+    public static final int EXPIRED_READS = 19;
+
     private Formats() {}
 }

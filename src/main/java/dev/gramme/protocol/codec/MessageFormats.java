@@ -231,6 +231,7 @@ final class MessageFormats {
         };
         int ofMode = switch (put.mode()) {
             case WriteMode.Direct direct -> FIRST;
+            case WriteMode.AfterRead read when read.unexpired() != null -> Formats.EXPIRED_READS;
             case WriteMode.AfterRead read when read.isOutline() -> Formats.DOCUMENT_DELTAS;
             case WriteMode.AfterRead read ->
                 max(read.returnsValue() ? Formats.RETURNED_DOCUMENTS : Formats.DOCUMENTS, ofLists(read.state()));

@@ -39,6 +39,7 @@ import java.util.function.UnaryOperator;
  *   <li>The pre-consensus history of a strong key. An older member may take its versions for unordered writes.
  *   <li>That an owner has lost data. To an older member it is only incomplete, or unavailable.
  *   <li>The request to return a changed document. The node that asks then reads it afterwards.
+ *   <li>That the client of a PUT has read an expired document. The receiver then compares the PUT with that document.
  * </ul>
  *
  * <p>The result claims less than the original, and nothing wrong: a node that does not know that a version was replaced
@@ -136,6 +137,15 @@ public final class FormatDowngrade {
                 && sync.accessKeys() != null
                 && understands < AccessKeyCodec.formatOf(sync.accessKeys())) {
             return sync.withAccessKeys(understands < Formats.ACCESS_KEYS ? null : withoutNewerKeys(sync.accessKeys()));
+        }
+        if (understands < Formats.EXPIRED_READS
+                && message instanceof Message.CoordinatePut put
+                && put.command() instanceof PutCommand command
+                && command.unexpired() != null) {
+            return withOlderContents(
+                    new Message.CoordinatePut(
+                            put.id(), command.withUnexpired(null), put.fence(), put.bootId(), put.offerEndMillis()),
+                    understands);
         }
         if (understands < Formats.RETURNED_DOCUMENTS
                 && message instanceof Message.CoordinatePut put

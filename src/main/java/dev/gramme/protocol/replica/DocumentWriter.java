@@ -81,8 +81,13 @@ final class DocumentWriter {
         }
         // All changes are retries, so the answer names the earlier attempt and the document stays as it is.
         VersionSet after = rememberingResent(before, commands, document, event);
-        CausalContext context = document.writerContext(commands.getLast().seen(), earlier.dot());
+        CausalContext context = document.writerContext(seenBy(commands, document), earlier.dot());
         return new VersionWriter.NewState(after, earlier.dot(), earlier.time(), context, document.expiresMillis());
+    }
+
+    private static CausalContext seenBy(List<PutCommand> commands, DocumentState document) {
+        return document.contextOfWrite(
+                commands.getLast().seen(), commands.getLast().unexpired());
     }
 
     /** @param fresh those of the commands that the document does not know yet */
@@ -93,7 +98,7 @@ final class DocumentWriter {
             VersionSet before,
             boolean owned,
             EventContext event) {
-        CausalContext seen = commands.getLast().seen();
+        CausalContext seen = seenBy(commands, document);
         long expiredMillis = expiredUpTo(before, fresh.getFirst(), event.now());
         List<DocumentState.Asked> minted = mint(fresh, before, owned, event);
         Dot dot = minted.getLast().dot();
@@ -166,8 +171,8 @@ final class DocumentWriter {
         List<DocumentState.Asked> minted;
         do {
             minted = commands.stream()
-                    .map(command ->
-                            new DocumentState.Asked(minter.mint(command, before, owned, event.out()), command.action()))
+                    .map(command -> new DocumentState.Asked(
+                            minter.mint(command, before, owned, event.out()), command.action(), command.unexpired()))
                     .toList();
             // Another loop of this node may have renewed the actor between two dots. Then mint them all again.
         } while (minted.getFirst().dot().actor() != minted.getLast().dot().actor());

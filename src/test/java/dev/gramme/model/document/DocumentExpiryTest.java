@@ -3,6 +3,7 @@ package dev.gramme.model.document;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
@@ -11,6 +12,12 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +81,167 @@ class DocumentExpiryTest {
         time.wallMillis += LIFE_MILLIS;
         one.put(ADMIN, one.context());
         assertThat(one.read()).isEqualTo(ADMIN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"set", "increment"})
+    void a_put_writes_what_the_expired_document_held_although_another_change_has_cleared_it(String operation) {
+        String create = "{\"" + operation + "\":{\"/n\":1},\"add\":{\"/cart\":[\"tea\"]}}";
+        change(one, Change.patch(Bytes.utf8(create)), "", LIFE_MILLIS);
+        time.wallMillis += LIFE_MILLIS;
+        ClientContext notFound = one.clientContext();
+        one.patch(VISIT);
+        put(one, "{\"cart\":[\"tea\"],\"n\":1}", notFound);
+        assertThat(merged()).isEqualTo("{\"cart\":[\"tea\"],\"n\":1,\"visits\":1}");
+    }
+
+    @Test
+    void a_put_at_a_node_that_never_saw_the_expired_document_keeps_what_that_held_too() {
+        change(one, Change.put(Bytes.utf8(ADMIN)), "", LIFE_MILLIS);
+        time.wallMillis += LIFE_MILLIS;
+        put(two, ADMIN, one.clientContext());
+        assertThat(merged()).isEqualTo(ADMIN);
+        one.patch(VISIT);
+        two.patch(VISIT);
+        assertThat(merged()).isEqualTo("{\"role\":\"admin\",\"visits\":2}");
+    }
+
+    @Test
+    void a_list_that_equals_an_expired_one_does_not_expire_with_it() {
+        change(one, Change.patch(Bytes.utf8("{\"append\":{\"/log\":[1,2]}}")), "", LIFE_MILLIS);
+        time.wallMillis += LIFE_MILLIS;
+        put(two, "{\"log\":[1,2]}", one.clientContext());
+        assertThat(merged()).isEqualTo("{\"log\":[1,2]}");
+    }
+
+    @Test
+    void a_put_replaces_the_expired_document_at_a_node_whose_clock_is_behind() {
+        change(
+                one,
+                Change.patch(Bytes.utf8("{\"set\":{\"/role\":\"admin\"},\"increment\":{\"/n\":5}}")),
+                "",
+                LIFE_MILLIS);
+        time.wallMillis += LIFE_MILLIS;
+        ClientContext notFound = one.clientContext();
+        time.wallMillis -= LIFE_MILLIS / 2;
+        put(one, "{\"n\":1}", notFound);
+        assertThat(merged()).isEqualTo("{\"n\":1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_put_is_not_compared_with_an_expired_sibling_of_what_its_client_has_read(boolean isInformed) {
+        change(one, Change.put(Bytes.utf8(ADMIN)), "", LIFE_MILLIS);
+        two.patch(VISIT);
+        time.wallMillis += LIFE_MILLIS;
+        one.receive(two);
+        ClientContext read = one.clientContext();
+        one.patch(VISIT);
+        put(isInformed ? one : two, "{\"role\":\"admin\",\"visits\":1}", read);
+        assertThat(merged()).isEqualTo("{\"role\":\"admin\",\"visits\":2}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_uninformed_put_outlives_the_version_that_its_client_has_read(boolean isInTime) {
+        change(one, Change.put(Bytes.utf8(ADMIN)), "", LIFE_MILLIS);
+        ClientContext read = one.clientContext();
+        time.wallMillis += isInTime ? 0 : LIFE_MILLIS;
+        put(two, "{\"name\":\"Ann\",\"role\":\"admin\"}", read);
+        time.wallMillis += LIFE_MILLIS;
+        assertThat(merged()).isEqualTo("{\"name\":\"Ann\",\"role\":\"admin\"}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_uninformed_put_renews_the_changes_that_it_has_missed_only_before_they_expire(boolean isInTime) {
+        change(one, Change.put(Bytes.utf8(ADMIN)), "", LIFE_MILLIS);
+        ClientContext read = one.clientContext();
+        one.patch(VISIT);
+        time.wallMillis += isInTime ? 0 : LIFE_MILLIS;
+        put(two, "{\"role\":\"guest\"}", read);
+        time.wallMillis += LIFE_MILLIS;
+        assertThat(merged()).isEqualTo(isInTime ? "{\"role\":\"guest\",\"visits\":1}" : "{\"role\":\"guest\"}");
+    }
+
+    @Test
+    void a_settled_put_does_not_bring_its_fields_back_after_they_have_expired() {
+        change(one, Change.put(Bytes.utf8(ADMIN)), "", LIFE_MILLIS);
+        Change put = Change.put(Bytes.utf8(ADMIN));
+        two.change(TestReplica.change(put, "").withExpiry(time.wallMillis + LIFE_MILLIS), one.context());
+        merged();
+        one.patch(VISIT);
+        time.wallMillis += LIFE_MILLIS;
+        one.patch(VISIT);
+        TestReplica three = new TestReplica(3, time);
+        three.patch(VISIT);
+        one.receive(three);
+        assertThat(one.read()).isEqualTo("{\"visits\":2}");
+    }
+
+    @Test
+    void after_any_history_a_put_that_follows_an_expiry_has_its_own_fields_and_all_later_visits() {
+        for (int seed = 0; seed < Integer.getInteger("document.histories", 500); seed++) {
+            SplittableRandom random = new SplittableRandom(seed);
+            List<TestReplica> sides =
+                    List.of(new TestReplica(1, time), new TestReplica(2, time), new TestReplica(3, time));
+            Supplier<TestReplica> any = () -> sides.get(random.nextInt(sides.size()));
+            String old =
+                    "{\"set\":{\"/role\":\"admin\",\"/old\":1},\"increment\":{\"/n\":1},\"add\":{\"/cart\":[\"pen\",\"tea\"]}}";
+            changeAtRandom(any, random, side -> change(side, Change.patch(Bytes.utf8(old)), "", LIFE_MILLIS));
+            time.wallMillis += LIFE_MILLIS;
+
+            int visits = changeAtRandom(any, random, side -> side.patch(VISIT));
+            TestReplica reader = any.get();
+            ClientContext read = reader.clientContext();
+            JsonObject saved = new JsonObject(reader.read().replace("absent", "{}"));
+            visits += changeAtRandom(any, random, side -> side.patch(VISIT));
+            TestReplica writer = any.get();
+            put(
+                    writer,
+                    saved.put("role", "admin")
+                            .put("n", 1)
+                            .put("cart", JsonArray.of("tea"))
+                            .encode(),
+                    read);
+            CausalContext answered = writer.answeredContext;
+            visits += changeAtRandom(any, random, side -> side.patch(VISIT));
+            if (random.nextBoolean()) {
+                any.get()
+                        .put(
+                                saved.put("n", 2)
+                                        .put("cart", JsonArray.of("pen", "tea"))
+                                        .encode(),
+                                answered);
+            }
+
+            sides.forEach(reader::receive);
+            JsonObject healed = new JsonObject(reader.read());
+            assertThat(healed.getInteger("visits", 0)).as("history %d", seed).isEqualTo(visits);
+            healed.put(
+                    "cart",
+                    new JsonArray(healed.getJsonArray("cart").stream().sorted().toList()));
+            assertThat(healed.put("visits", 0)).as("history %d", seed).isEqualTo(saved.put("visits", 0));
+        }
+    }
+
+    /** Returns the number of changes. Messages cross between them. */
+    private static int changeAtRandom(
+            Supplier<TestReplica> any, SplittableRandom random, Consumer<TestReplica> change) {
+        int changes = 0;
+        for (int left = random.nextInt(5); left > 0; left--) {
+            if (random.nextBoolean()) {
+                any.get().receive(any.get());
+            } else {
+                change.accept(any.get());
+                changes++;
+            }
+        }
+        return changes;
+    }
+
+    private static void put(TestReplica replica, String json, ClientContext read) {
+        replica.change(TestReplica.change(Change.put(Bytes.utf8(json)), ""), read);
     }
 
     @Test

@@ -1,6 +1,8 @@
 package dev.gramme.model.document;
 
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -60,6 +62,12 @@ final class TestReplica {
         return state.context();
     }
 
+    /** Like {@link #context}, with what the read hides as expired. */
+    ClientContext clientContext() {
+        GetOutcome.Read read = new GetOutcome.Read(state, time.wallMillis, null, 1);
+        return new ClientContext(state.context(), 0, null, Expiry.unexpiredIn(read));
+    }
+
     boolean knows(String idempotencyKey) {
         return DocumentState.of(state).find(change(Change.RENEWAL, idempotencyKey)) != null;
     }
@@ -89,16 +97,21 @@ final class TestReplica {
     }
 
     void change(Action asked, CausalContext seen) {
+        change(asked, new ClientContext(seen, 0, null));
+    }
+
+    void change(Action asked, ClientContext client) {
         DocumentState before = DocumentState.of(state);
         if (before.find(asked) != null) {
             return;
         }
+        CausalContext seen = before.contextOfWrite(client.seen(), client.unexpired());
         counter += counterStep;
         time.wallMillis++;
         Dot dot = new Dot(actor, counter);
         long now = HybridLogicalClock.firstOf(time.wallMillis);
         Content content = before.with(
-                        List.of(new DocumentState.Asked(dot, asked)),
+                        List.of(new DocumentState.Asked(dot, asked, client.unexpired())),
                         seen,
                         now,
                         window,

@@ -46,6 +46,18 @@ class ContextTokenTest {
     }
 
     @Test
+    void a_token_says_what_had_not_expired_only_once_all_members_understand_that() {
+        ClientContext notFound =
+                new ClientContext(CONTEXT.seen(), CONTEXT.time(), CONTEXT.fastest(), CausalContext.EMPTY);
+        assertEquals(
+                notFound,
+                tokens.decode(KEY, tokens.forMembers(Formats.EXPIRED_READS).encode(KEY, notFound)));
+        assertEquals(
+                tokens.encode(KEY, CONTEXT),
+                tokens.forMembers(Formats.EXPIRED_READS - 1).encode(KEY, notFound));
+    }
+
+    @Test
     void a_token_of_the_first_release_is_decoded_and_encoded_identically() {
         String released = "AR8CESIzRFVmd4gF__________6sAgAAAAAAYwAAAm4xbbTwsGoIassLwzKWN_Nu87RbrB8";
         assertEquals(CONTEXT, tokens.decode(KEY, released));
@@ -127,7 +139,7 @@ class ContextTokenTest {
         String whole = tokens.encode(KEY, CONTEXT);
         assertComplaint(
                 KEY, whole.substring(0, 10) + (whole.charAt(10) == 'A' ? 'B' : 'A') + whole.substring(11), "damaged");
-        assertComplaint(KEY, "BA" + whole.substring(2), "newer node");
+        assertComplaint(KEY, "BQ" + whole.substring(2), "newer node");
         assertComplaint(KEY, whole + "AAAA", "its length is wrong");
         assertComplaint(KEY, "not base64!", "not base64url");
         assertComplaint(KEY, "A".repeat(ContextToken.MAX_CHARACTERS + 1), "Gramme did not create it");

@@ -1,5 +1,6 @@
 package dev.gramme.sim.history;
 
+import dev.gramme.model.document.Expiry;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Version;
@@ -112,7 +113,8 @@ public final class Documents {
             writes.or(before.writes());
         });
         VersionSet state = read.versions();
-        return new CausalPast(state.context(), state.latestTime(), read.fastest(), versions, writes);
+        return new CausalPast(
+                state.context(), state.latestTime(), read.fastest(), versions, writes, Expiry.unexpiredIn(read));
     }
 
     /** Returns what a read shows; no items if there is no document. */

@@ -78,6 +78,13 @@ public final class StoredDocuments {
         return excuseForStartingAnew(change, comparedNanos);
     }
 
+    /** Returns whether an older member may have compared the put with the expired document that its client had read. */
+    public boolean mayCompareWithExpired(DocumentChange put, long untilNanos) {
+        return put.write().seen().unexpired() != null
+                && copiesOf(put, untilNanos).stream()
+                        .anyMatch(copy -> copy.birth().hadOlderMembers());
+    }
+
     /** A put writes a new document if the one that its client had read has expired, or was deleted and purged. */
     private @Nullable Excuse excuseForStartingAnew(DocumentChange put, long untilNanos) {
         Key key = put.write().key();

@@ -96,7 +96,7 @@ public final class Write {
         }
         BitSet writes = (BitSet) past.writes().clone();
         writes.or(seen.writes());
-        seen = new CausalPast(past.context(), past.time(), past.fastest(), versions, writes);
+        seen = new CausalPast(past.context(), past.time(), past.fastest(), versions, writes, past.unexpired());
         foundContexts.add(past.context());
     }
 

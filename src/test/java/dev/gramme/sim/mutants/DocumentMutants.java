@@ -72,6 +72,16 @@ final class DocumentMutants {
         }
     }
 
+    /** A put is compared with the expired document for which its client had got a 404. */
+    static final class ComparesWithExpiredContent implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof DataEvent.Put(long request, PutCommand put)
+                    ? new DataEvent.Put(request, put.withUnexpired(null))
+                    : event;
+        }
+    }
+
     /** A put or delete gets 409 as soon as the document has changed since its context. */
     static final class RefusesStaleContexts extends RefusesPuts {
         RefusesStaleContexts() {

@@ -439,6 +439,10 @@ enum Mutant {
             "documents expire during network partitions",
             DocumentsExpireWhole.class,
             DocumentMutants.MergesExpiredSiblings::new),
+    COMPARES_WITH_EXPIRED_CONTENT(
+            "documents expire during network partitions",
+            ChangesStay.class,
+            DocumentMutants.ComparesWithExpiredContent::new),
     ORDERS_ELEMENTS_BY_NODE("documents", DocumentsConverge.class, DocumentMutants.OrdersElementsByNode::new),
     COUNTS_FAR_OWNERS("sites crash", LocalWritesStayReadable.class, () -> new SiteMutants.CountsOthers(Quorum.STRICT)),
     COUNTS_FALLBACKS_AS_LOCAL(

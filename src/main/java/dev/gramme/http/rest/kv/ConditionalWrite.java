@@ -8,7 +8,9 @@ import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.Change.Removal;
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.document.Expiry;
 import dev.gramme.model.request.AttemptTimes;
+import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -25,6 +27,7 @@ import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -80,6 +83,26 @@ final class ConditionalWrite {
      * @param write writes a command whose context covers everything that was read
      */
     Uni<Reply> check(PutCommand command, Function<PutCommand, Uni<Reply>> write) {
+        return afterRead(command, write, (left, read) -> check(left, read, write));
+    }
+
+    /**
+     * Like {@link #check}, for the PUT of a document. It is compared with the client's read, with this node's, or with
+     * both, and so must know what these have hidden as expired.
+     */
+    Uni<Reply> checkReplacement(PutCommand command, ClientContext seen, Function<PutCommand, Uni<Reply>> write) {
+        return afterRead(command, write, (left, read) -> {
+            ClientContext all = isContextExact(command)
+                    ? seen
+                    : seen.join(new ClientContext(read.versions().context(), 0, null, Expiry.unexpiredIn(read)));
+            return check(left, read, found -> write.apply(found.withUnexpired(all.unexpired())));
+        });
+    }
+
+    private Uni<Reply> afterRead(
+            PutCommand command,
+            Function<PutCommand, Uni<Reply>> write,
+            BiFunction<PutCommand, GetOutcome.Read, Uni<Reply>> then) {
         long beganNanos = requestContext.nanoTime();
         return requestContext.get(GetCommand.before(command)).chain(outcome -> switch (outcome) {
             // A sloppy write without conditions replaces whatever is left, and must not wait for an operator.
@@ -89,7 +112,7 @@ final class ConditionalWrite {
                     && !command.options().strict() ->
                 write.apply(command.after(requestContext.nanoTime() - beganNanos));
             case GetOutcome.Failed failed -> refuse(ProblemReply.of(failed.failure(), failed.detail()));
-            case GetOutcome.Read read -> check(command.after(requestContext.nanoTime() - beganNanos), read, write);
+            case GetOutcome.Read read -> then.apply(command.after(requestContext.nanoTime() - beganNanos), read);
         });
     }
 

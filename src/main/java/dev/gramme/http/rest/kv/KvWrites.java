@@ -120,8 +120,9 @@ public final class KvWrites {
                 PutCommand command =
                         new PutCommand(key, seen.seen(), seen.time(), DocumentWrites.replacement(content), options);
                 ConditionalWrite write = write(conditions, request, requestContext, done);
-                return write.check(
+                return write.checkReplacement(
                         command,
+                        seen,
                         found -> request.mayRead()
                                 ? write.put(found)
                                 : documents.change(found, request, requestContext, done));

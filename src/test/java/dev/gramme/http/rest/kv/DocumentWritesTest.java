@@ -12,12 +12,14 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.rest.RequestContext;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
@@ -29,6 +31,7 @@ import io.vertx.core.MultiMap;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -125,6 +128,38 @@ class DocumentWritesTest {
                             .status());
         }
         assertEquals("{\"visits\":2}", document(last));
+    }
+
+    @Test
+    void a_put_after_the_404_of_an_expired_document_keeps_the_fields_that_both_have() {
+        patch(first, "{\"set\":{\"/role\":\"admin\"}}", "Gramme-Ttl", "1");
+        five.pass(1_100);
+        Reply notFound = get(first);
+        assertEquals(404, notFound.status());
+        patch(last, ONE_MORE);
+        putAdmin(outsider, "Gramme-Context", Objects.requireNonNull(header(notFound, "Gramme-Context")));
+        assertEquals("{\"role\":\"admin\",\"visits\":1}", document(last));
+    }
+
+    @Test
+    void a_put_without_a_context_tells_its_coordinator_that_the_read_has_found_an_expired_document() {
+        patch(first, "{\"set\":{\"/role\":\"admin\"}}", "Gramme-Ttl", "1");
+        five.pass(1_100);
+        List<CausalContext> forwarded = new ArrayList<>();
+        five.lost = flight -> {
+            if (flight.message() instanceof Message.CoordinatePut put && put.command() instanceof PutCommand command) {
+                forwarded.add(command.unexpired());
+            }
+            return false;
+        };
+        putAdmin(outsider);
+        assertThat(forwarded).containsExactly(CausalContext.EMPTY);
+    }
+
+    private void putAdmin(NodeId node, String... headers) {
+        Uni<Bytes> body = Uni.createFrom().item(Bytes.utf8("{\"role\":\"admin\"}"));
+        await(RestWrites.of(properties, properties)
+                .put(request(null, headers), at(node), Bytes.utf8("put"), () -> body, KvWrites.noContent()));
     }
 
     @Test

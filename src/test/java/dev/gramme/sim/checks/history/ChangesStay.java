@@ -60,11 +60,21 @@ public final class ChangesStay implements Checker {
         boolean isRemoved = history.documents().changesOf(read.key()).stream()
                 .anyMatch(other -> change.mayKeep(item, other)
                         || (other.write().beganNanos() < read.answeredNanos() && other.mayRemove(item, change)));
-        // A put that can't be compared with what its client had read may take a new element for one of those.
-        Excuse mistaken = isRemoved || item.equals(change.write().name()) ? null : rewrites.excuse(change::equals);
+        Excuse mistaken = isRemoved || item.equals(change.write().name())
+                ? null
+                : excuseForMistaking(change, read, rewrites, history);
         if (mistaken != null) {
             history.tally().excused(getClass(), mistaken);
         }
         return isRemoved || mistaken != null;
+    }
+
+    /** A put that can't be compared with what its client had read may take a new element for one of those. */
+    private static @Nullable Excuse excuseForMistaking(
+            DocumentChange change, Read read, Rewrites rewrites, History history) {
+        return change.kind() == DocumentChange.Kind.PUT
+                        && history.storedDocuments().mayCompareWithExpired(change, read.answeredNanos())
+                ? Excuse.OLDER_MEMBER
+                : rewrites.excuse(change::equals);
     }
 }

@@ -7,7 +7,6 @@ import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.kv.RestWrites;
 import dev.gramme.model.request.AttemptTimes;
-import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
@@ -16,7 +15,6 @@ import dev.gramme.sim.clients.HedgedWrite;
 import dev.gramme.sim.clients.rest.RestCoordinator;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
-import dev.gramme.sim.history.CausalPast;
 import dev.gramme.sim.history.DocumentChange;
 import dev.gramme.sim.history.Write;
 import io.vertx.core.MultiMap;
@@ -69,9 +67,8 @@ record DocumentRequest(SimCluster cluster, DocumentChange change, Bytes body, bo
                 .add("Content-Type", "application/json")
                 .add(IdempotencyKeys.HEADER, write.name());
         if (write.hasOwnContext()) {
-            CausalPast seen = write.seen();
-            ClientContext context = new ClientContext(seen.context(), seen.time(), seen.fastest());
-            headers.add(ContextHeader.NAME, node.encode(write.key(), context));
+            headers.add(
+                    ContextHeader.NAME, node.encode(write.key(), write.seen().clientContext()));
         }
         if (write.ttlSeconds() > 0 && !write.delete()) {
             headers.add(ContentHeaders.TTL, Integer.toString(write.ttlSeconds()));

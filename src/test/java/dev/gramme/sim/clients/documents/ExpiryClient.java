@@ -28,9 +28,13 @@ import java.util.function.Consumer;
  * Creates documents, and changes each once while it expires, with R = 1 and W = 1 at any nodes. Half of them have a
  * time to live, and get an increment without a read. The others are treated like the items of an always-writable table:
  * one node reads the document and makes it expire, while another reads and changes it.
+ *
+ * <p>Some further documents are put again with the context of their 404, just after an increment has recreated them.
  */
 public final class ExpiryClient {
     private static final int DOCUMENTS = 80;
+    private static final int RECREATED_DOCUMENTS = 20;
+    private static final String ELEMENT = "tea";
     private static final RequestOptions ANY_NODE =
             RequestOptions.DEFAULT.withR(1).withW(1).withTimeoutMillis(700);
 
@@ -53,6 +57,10 @@ public final class ExpiryClient {
                 int ttlSeconds = i % 2;
                 client.within((cluster.scenario().faultSeconds() - 3) * 1_000, () -> client.create(key, ttlSeconds));
             }
+            for (int i = 0; i < RECREATED_DOCUMENTS; i++) {
+                Key key = Key.of(Bucket.DOCUMENTS, "recreated" + i);
+                client.within((cluster.scenario().faultSeconds() - 3) * 1_000, () -> client.createTwice(key));
+            }
         }
     }
 
@@ -71,6 +79,33 @@ public final class ExpiryClient {
                         within(20, () -> read(key, (other, read) -> update(other, key, read)));
                     }
                 })));
+    }
+
+    private void createTwice(Key key) {
+        Runnable recreate = () -> anywhere(process -> requests.get(process, key, ANY_NODE, outcome -> {
+            if (outcome instanceof GetOutcome.Read read
+                    && read.visible().values().isEmpty()) {
+                increment(process, key);
+                within(20, () -> putElement(key, cluster.history().documents().pastOf(read), 0, () -> {}));
+            }
+        }));
+        putElement(key, CausalPast.NOTHING, 1, () -> cluster.timeline().after(Timeline.SECOND, recreate));
+    }
+
+    /** @param then runs if the put is acknowledged */
+    private void putElement(Key key, CausalPast seen, int ttlSeconds, Runnable then) {
+        DocumentChange put = cluster.history()
+                .documents()
+                .change("expiry", key, Kind.PUT, ELEMENT, new TreeSet<>(), seen, ttlSeconds);
+        Bytes json =
+                Bytes.utf8("{\"items\":[\"%s\",\"%s\"]}".formatted(put.write().name(), ELEMENT));
+        DocumentRequest http = new DocumentRequest(cluster, put, json, /* isPadded= */ false);
+        anywhere(process -> requests.send(
+                process, put.write(), ANY_NODE, reply -> http.carryOut(process, ANY_NODE, reply), outcome -> {
+                    if (outcome instanceof PutOutcome.Written) {
+                        then.run();
+                    }
+                }));
     }
 
     private void increment(NodeProcess process, Key key) {
