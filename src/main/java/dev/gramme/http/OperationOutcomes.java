@@ -2,6 +2,7 @@ package dev.gramme.http;
 
 import dev.gramme.http.access.Routes;
 import dev.gramme.http.problem.Problem;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.runtime.failures.Explained;
 import dev.gramme.runtime.failures.FailureType;
 import dev.gramme.runtime.failures.OperationTally;
@@ -27,7 +28,8 @@ public final class OperationOutcomes {
     private static final String BUCKETS = "gramme.failed-buckets";
     private static final String SENDER = "gramme.refused-sender";
     private static final Pattern NAME = Pattern.compile("[\\w.…-]{1,255}");
-    private static final Pattern SHORT_TIMEOUT = Pattern.compile("[?&]timeout=(\\d{1,3})(?:&|$)");
+    private static final Pattern TIMEOUT = Pattern.compile("[?&]timeout=(\\d{1,9})(?:&|$)");
+    private static final int SHORT_TIMEOUT_MILLIS = 1_000;
 
     /** A client that disconnects sooner has probably got its answer from another node. */
     static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -102,12 +104,18 @@ public final class OperationOutcomes {
 
     /** The client knows its own timeout, but an operator would look for the cause in the cluster. */
     private static Explained withShortTimeout(Explained failure, RoutingContext http) {
-        Matcher timeout = SHORT_TIMEOUT.matcher(KeyPathFilter.uri(http));
-        if (failure.type().isRefusal() || !timeout.find()) {
+        int timeoutMillis = timeoutMillis(http);
+        if (failure.type().isRefusal() || timeoutMillis >= SHORT_TIMEOUT_MILLIS) {
             return failure;
         }
-        String detail = "the client allowed only " + timeout.group(1) + " ms; " + failure.detail();
+        String detail = "the client allowed only " + timeoutMillis + " ms; " + failure.detail();
         return new Explained(failure.type(), detail, failure.hint());
+    }
+
+    /** Returns the request's timeout, even if the request was refused before its parameters were parsed. */
+    static int timeoutMillis(RoutingContext http) {
+        Matcher timeout = TIMEOUT.matcher(KeyPathFilter.uri(http));
+        return timeout.find() ? Integer.parseInt(timeout.group(1)) : RequestOptions.DEFAULT_TIMEOUT_MILLIS;
     }
 
     /** Answers and counts a request that reaches no resource. */

@@ -1,5 +1,6 @@
 package dev.gramme.http;
 
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.runtime.failures.Explained;
 import io.netty.buffer.Unpooled;
 import io.netty.util.AsciiString;
@@ -51,10 +52,13 @@ public final class Reply {
     /** Null unless the response stays open after this body: see {@link #continuedBy}. */
     private @Nullable Runnable continuation;
 
+    private boolean isOverloaded;
+
     private Reply(int status, Ending ending, @Nullable Explained failure) {
         this.status = status;
         this.ending = ending;
         this.failure = failure;
+        this.isOverloaded = failure != null && failure.type().title().equals(ProblemKind.OVERLOADED.title());
     }
 
     public static Reply of(int status, Ending ending) {
@@ -69,6 +73,17 @@ public final class Reply {
     /** Null for a success or an expected answer, such as 404. */
     public @Nullable Explained failure() {
         return failure;
+    }
+
+    /** Whether the whole request was refused because of an overload. */
+    public boolean isOverloaded() {
+        return isOverloaded;
+    }
+
+    /** A batch has status 200 even if all of its operations were refused, so it says here that they were. */
+    public Reply overloadedIf(boolean areAllRefused) {
+        isOverloaded = areAllRefused;
+        return this;
     }
 
     /**

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       and releases it in the end;
  *   <li>enforces the rate limits of the request's {@link Client};
  *   <li>turns every failure into an error answer ({@link Problem});
+ *   <li>delays the refusals of an overloaded node if there is a flood of them ({@link RefusalPacer});
  *   <li>records the histogram {@code gramme.request}, the counter {@code gramme.request.endings} and the
  *       {@link OperationOutcomes};
  *   <li>traces the request, for the slow log and for OpenTelemetry.
@@ -48,6 +49,7 @@ public class RequestRunner {
 
     private final AuditLog auditLog;
     private final BodyMemory bodyMemory;
+    private final RefusalPacer pacer = new RefusalPacer(System.nanoTime());
 
     @Inject
     RequestRunner(MeterRegistry registry, AuditLog auditLog, RequestSpans spans, OperationOutcomes outcomes) {
@@ -95,12 +97,13 @@ public class RequestRunner {
 
     /** @param work handles the request; it may throw a {@link ProblemException} or fail later */
     public Uni<Reply> run(MeasuredOperation operation, RoutingContext http, Supplier<Uni<Reply>> work) {
+        RequestTrace trace = RequestTrace.begin(System.nanoTime());
         BodyMemory.Share share = bodyMemory.open(http);
         long announced = RequestBody.announcedBytes(http.request());
         // Reserves the announced size up front, so that a request without room is refused before its body is read. A
         // body above the whole budget is left to the operation, which refuses it or counts it as it arrives.
         boolean hasRoom = bodyMemory.isBeyondLimit(announced) || share.takeBody(announced);
-        return measure(operation, http, () -> {
+        return measure(operation, trace, http, () -> {
                     if (!hasRoom) {
                         RequestBody.discard(http.request());
                         throw BodyMemory.exhausted();
@@ -113,7 +116,8 @@ public class RequestRunner {
                     if (reply == null || !reply.holdsMemory()) {
                         share.release();
                     }
-                });
+                })
+                .chain(reply -> pacer.pace(reply, http, share, trace.beganNanos()));
     }
 
     /** Runs a request whose answer is JSON that the node has at hand. */
@@ -136,8 +140,8 @@ public class RequestRunner {
      * Applies the client's rate limits, runs the work, and turns a failure into an answer. Each path calls
      * {@link #count} exactly once.
      */
-    private Uni<Reply> measure(MeasuredOperation operation, RoutingContext http, Supplier<Uni<Reply>> work) {
-        RequestTrace trace = RequestTrace.begin(System.nanoTime());
+    private Uni<Reply> measure(
+            MeasuredOperation operation, RequestTrace trace, RoutingContext http, Supplier<Uni<Reply>> work) {
         Client client = Client.of(http);
         if (client != null) {
             try {

@@ -103,6 +103,9 @@ final class BatchJob {
     /** Whether no answer was large, and no failure may have hidden a large value. */
     private boolean areAllSmall = true;
 
+    /** The operations that were refused because of an overload. */
+    private int overloaded;
+
     /** Whether {@link #beginMore} is running. Operations that end at once would otherwise make it recurse deeply. */
     private boolean isBeginning;
 
@@ -156,7 +159,9 @@ final class BatchJob {
             plan.readBuckets().forEach(bucket -> sizes.note(bucket, areAllSmall));
             boolean isBulk = answers.length > AT_ONCE || http.request().bytesRead() + answerBytes.get() > BULK_BYTES;
             outcomes.ended(answers.length, isBulk ? 0 : System.nanoTime() - beganNanos);
-            return plan.body().answer(Arrays.asList(answers));
+            return plan.body()
+                    .answer(Arrays.asList(answers))
+                    .overloadedIf(overloaded > 0 && overloaded == answers.length);
         });
     }
 
@@ -208,9 +213,10 @@ final class BatchJob {
         }
     }
 
-    private synchronized void stepEnded(KeyJob key, int status, int sizeBytes) {
+    private synchronized void stepEnded(KeyJob key, Reply reply, int sizeBytes) {
         window.ended(sizeBytes);
-        areAllSmall &= sizeBytes <= RecentSizes.SMALL_BYTES && status < 500;
+        areAllSmall &= sizeBytes <= RecentSizes.SMALL_BYTES && reply.status() < 500;
+        overloaded += reply.isOverloaded() ? 1 : 0;
         if (++key.done < key.steps.size()) {
             ready.add(key);
         } else {
@@ -268,7 +274,7 @@ final class BatchJob {
             }
             answers[steps.get(done).index()] = answer;
             outcomes.failed(http, operation.request().key().bucket(), reply.failure());
-            stepEnded(this, reply.status(), reply.size());
+            stepEnded(this, reply, reply.size());
         }
 
         @Override
@@ -289,7 +295,7 @@ final class BatchJob {
             }
             answers[step.index()] =
                     BatchAnswer.encode(step.operation().request().key(), problem, asJson);
-            stepEnded(this, problem.status(), foundBytes);
+            stepEnded(this, problem, foundBytes);
         }
     }
 
