@@ -2,7 +2,6 @@ package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
@@ -165,8 +164,7 @@ final class FenceDiscovery {
      * during the change, and is treated like a member that starts without one.
      */
     private static boolean isPrepared(Topology topology) {
-        Phase phase = topology.phase();
-        return phase != null && phase.isAtLeast(Phase.PREPARED);
+        return topology.phase() != null;
     }
 
     private void reset() {
