@@ -1,7 +1,9 @@
 package dev.gramme.model.version;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -44,5 +46,28 @@ class RegisterTest {
                     Register.of(a).promised().max(Register.of(b).promised()),
                     Register.of(both).promised());
         }
+    }
+
+    @Test
+    void copies_that_a_fault_has_made_differ_at_one_ballot_converge() {
+        Ballot ballot = new Ballot(1, 1, 1);
+        KeyLock lock = new KeyLock(Bytes.utf8("t"), new Dot(1, 1), new Dot(1, 2));
+        VersionSet whole = Register.proposed(ballot, version(1), Bytes.utf8("requests"), lock, Bytes.utf8("changes"));
+        VersionSet emptied = Register.proposed(ballot, version(1), Bytes.EMPTY, null, Bytes.EMPTY);
+
+        assertEquals(whole, whole.merge(emptied));
+        assertEquals(whole, emptied.merge(whole));
+    }
+
+    @Test
+    void a_promise_does_not_make_a_plain_value_pass_for_a_decided_one() {
+        Ballot ballot = new Ballot(1, 1, 1);
+        VersionSet plain = Register.alone(version(1));
+
+        assertThat(List.of(plain, Register.promising(plain, ballot))).allMatch(Register::hasPlainValue);
+        assertThat(List.of(
+                        Register.promising(VersionSet.EMPTY, ballot),
+                        Register.proposed(ballot, version(1), Bytes.EMPTY, null, Bytes.EMPTY)))
+                .noneMatch(Register::hasPlainValue);
     }
 }

@@ -25,4 +25,31 @@ class ResentWritesTest {
             assertThat(a.union(b).entries()).hasSizeLessThanOrEqualTo(ResentWrites.MAX_RESENT);
         }
     }
+
+    /** Otherwise a late duplicate would act again once the key has forgotten its recent writes. */
+    @Test
+    void a_write_is_remembered_as_resent_whether_or_not_it_was_replaced() {
+        VersionSet written = withWrite(VersionSet.EMPTY, 1);
+        VersionSet replaced = withWrite(written, 2);
+
+        assertThat(written.rememberingResent(Bytes.utf8("key1")).hasResentWrites())
+                .isTrue();
+        assertThat(replaced.rememberingResent(Bytes.utf8("key1")).hasResentWrites())
+                .isTrue();
+        assertThat(replaced.rememberingResent(Bytes.utf8("unknown"))).isEqualTo(replaced);
+    }
+
+    @Test
+    void indexes_and_streams_hear_of_a_new_version_but_not_of_a_resent_plain_write() {
+        VersionSet written = withWrite(VersionSet.EMPTY, 1);
+
+        assertThat(withWrite(written, 2).mayReadDifferentlyFrom(written)).isTrue();
+        assertThat(written.rememberingResent(Bytes.utf8("key1")).mayReadDifferentlyFrom(written))
+                .isFalse();
+    }
+
+    private static VersionSet withWrite(VersionSet state, int number) {
+        Content content = Content.value(Bytes.utf8("v"), "").withIdempotencyKey(Bytes.utf8("key" + number));
+        return state.put(state.context(), new Version(new Dot(1, number), number, content));
+    }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -143,6 +144,13 @@ class ContextTokenTest {
         assertComplaint(KEY, whole + "AAAA", "its length is wrong");
         assertComplaint(KEY, "not base64!", "not base64url");
         assertComplaint(KEY, "A".repeat(ContextToken.MAX_CHARACTERS + 1), "Gramme did not create it");
+    }
+
+    @Test
+    void the_token_of_a_record_is_refused_for_a_plain_key_with_the_same_bytes() {
+        Key record = Key.of("fruit", new FullName(Bytes.utf8("apple"), Bytes.utf8("red")), 8);
+
+        assertComplaint(new Key("fruit", record.encodedName()), tokens.encode(record, CONTEXT), "another key");
     }
 
     private void assertComplaint(Key key, String token, String part) {

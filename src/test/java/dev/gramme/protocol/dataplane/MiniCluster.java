@@ -176,7 +176,7 @@ public final class MiniCluster {
         return wereAny;
     }
 
-    void handle(NodeId at, DataEvent event) {
+    public void handle(NodeId at, DataEvent event) {
         queue.add(new Delivery(at, event));
         run();
     }

@@ -28,6 +28,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
+import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
@@ -361,6 +362,21 @@ class ProposingRulesTest {
         nodes.pass(1_010);
 
         assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Indeterminate.class);
+    }
+
+    @Test
+    void a_client_of_a_proposer_that_resigns_is_not_told_that_its_proposed_write_has_failed() {
+        long request = nodes.send(owners.first, put());
+        nodes.stuckDisk = owners.first::equals;
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+        owners.votes(owners.third);
+        nodes.refused = flight -> flight.message() instanceof Message.CoordinatePut;
+        disk.writable = false;
+        nodes.pass(500);
+
+        assertThat(nodes.count(MetricEvent.PROPOSER_RESIGNED)).isOne();
+        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Indeterminate.class);
     }
 
     private void keepAbstaining(ReplicaStatus why) {

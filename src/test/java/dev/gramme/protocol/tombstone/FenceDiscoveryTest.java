@@ -25,13 +25,18 @@ import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** New owners and joining nodes learn which purges there have been. */
 class FenceDiscoveryTest {
@@ -59,6 +64,7 @@ class FenceDiscoveryTest {
 
     @Test
     void a_joining_node_drops_hints_from_before_a_purge_whatever_the_owners_know() {
+        store.takesHintsForFresh = true;
         store.promised = PurgeFence.of(5);
         store.keepsHints = true;
         PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
@@ -284,5 +290,123 @@ class FenceDiscoveryTest {
 
         assertEquals(0, node.fences.missedPurges());
         assertEquals(PurgeFence.of(9), node.fences.promisedFence(P));
+    }
+
+    @Test
+    void an_owner_that_refuses_the_question_has_not_said_that_nothing_was_purged() {
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+
+        for (Message question : List.copyOf(store.sent)) {
+            PurgeReply refusal = new PurgeReply.Keys(
+                    ((PurgeRequest.Ask) question).id(),
+                    ReplicaStatus.NOT_OWNER,
+                    PurgeFence.NONE,
+                    PurgeFence.NONE,
+                    0,
+                    List.of());
+            List.of(A, B, C).forEach(owner -> node.purge.replied(owner, refusal, node.event()));
+        }
+        node.pass(20);
+
+        assertThat(store.sent).isNotEmpty();
+        assertEquals(PurgeFence.HIGHEST, node.fences.minimumMergeFence(P));
+        assertFalse(node.purge.knowsFences());
+    }
+
+    @Test
+    void late_answers_about_a_withdrawn_change_do_not_count_because_the_owners_may_have_purged_since() {
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+        List<Message> earlier = List.copyOf(store.sent);
+        proposeAgain(node);
+        store.sent.retainAll(earlier);
+
+        List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.NONE, PurgeFence.NONE));
+        node.pass(20);
+
+        assertThat(earlier).isNotEmpty();
+        assertFalse(node.purge.knowsFences());
+    }
+
+    @Test
+    void a_new_owner_stores_the_purged_fence_again_because_a_withdrawal_has_dropped_it_with_the_partition() {
+        store.promised = PurgeFence.of(9);
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+        for (int change = 0; change < 2; change++) {
+            store.logEntries.clear();
+            List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.of(9)));
+            node.pass(10);
+
+            assertThat(store.logEntries).containsExactly(List.of(new Mutation.Purge(P, PurgeFence.of(9), List.of())));
+            node.lastWriteFinished(true);
+            proposeAgain(node);
+        }
+    }
+
+    private static void proposeAgain(PurgeFixture.Node node) {
+        node.adopts(Topologies.settled(RING));
+        node.adopts(
+                changing(RING, new Proposal(2, A, RING.version(), joining(RING).target(), new TreeSet<>())));
+    }
+
+    @Test
+    void a_joining_node_takes_no_hints_for_other_partitions_either_until_it_knows_their_fences() {
+        Ring settled = ring(8, A, B, C);
+        Ring target = Claim.change(settled, List.copyOf(FOUR_MEMBERS.members().values()));
+
+        PurgeFixture.Node node =
+                fixture.node(D, changing(settled, new Proposal(1, A, settled.version(), target, new TreeSet<>())));
+
+        assertThat(IntStream.range(0, 8))
+                .anyMatch(p -> !target.owns(D, p))
+                .allMatch(p -> node.fences.minimumHintFence(p).equals(PurgeFence.HIGHEST));
+    }
+
+    @Test
+    void the_answers_of_all_owners_do_not_replace_a_first_promise_that_is_not_durable() {
+        PurgeFixture.Node node = fixture.node(D, joining(RING));
+
+        List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.NONE));
+        node.pass(20);
+
+        assertEquals(PurgeFence.HIGHEST, node.fences.minimumHintFence(P));
+        assertFalse(node.purge.knowsFences());
+    }
+
+    @Test
+    void a_new_owner_that_has_missed_a_purge_is_not_prepared_while_it_holds_older_data() {
+        store.promised = PurgeFence.of(3);
+        store.holds = true;
+        Ring target = Claim.change(FOUR_MEMBERS, 4, FOUR_MEMBERS.members().values());
+        PurgeFixture.Node node = fixture.node(
+                nonOwner(),
+                changing(FOUR_MEMBERS, new Proposal(1, A, FOUR_MEMBERS.version(), target, new TreeSet<>())));
+
+        FOUR_MEMBERS.owners(P).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.of(9)));
+        node.pass(20);
+
+        assertThat(store.logEntries).isEmpty();
+        assertFalse(node.purge.knowsFences());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void a_node_that_replaces_dead_owners_does_not_wait_for_them(int dead) {
+        List<NodeId> owners = List.of(B, A, C);
+        Proposal proposal = new Proposal(
+                1,
+                D,
+                RING.version(),
+                Claim.change(
+                        RING,
+                        Stream.concat(Stream.of(D), owners.stream().skip(dead))
+                                .map(PurgeFixture::member)
+                                .toList()),
+                new TreeSet<>(owners.subList(0, dead)));
+        PurgeFixture.Node node = fixture.node(D, changing(RING, proposal));
+
+        owners.stream().skip(dead).forEach(owner -> node.ownerAnswers(owner, PurgeFence.NONE, PurgeFence.NONE));
+        node.pass(20);
+
+        assertTrue(node.purge.knowsFences());
     }
 }

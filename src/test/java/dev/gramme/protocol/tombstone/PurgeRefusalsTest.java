@@ -380,6 +380,63 @@ class PurgeRefusalsTest {
         assertThat(store.logEntries.getLast()).contains(new Mutation.QuarantinePartition(P, FENCE));
     }
 
+    @Test
+    void a_missed_purge_is_not_forgotten_during_the_pause_after_a_failed_quarantine() {
+        store.holds = true;
+        store.canMarkIncomplete = false;
+        member.hearsOfPurge(FENCE);
+        member.pass(50);
+
+        store.canMarkIncomplete = true;
+        member.retry();
+
+        assertThat(store.logEntries)
+                .singleElement()
+                .matches(entry -> entry.contains(new Mutation.QuarantinePartition(P, FENCE)));
+    }
+
+    @Test
+    void a_node_that_is_no_settled_owner_is_marked_as_incomplete_too_before_it_loses_data() {
+        store.holds = true;
+        store.canMarkIncomplete = false;
+        member = start(nonOwner());
+
+        member.hearsOfPurge(FENCE);
+
+        assertThat(store.logEntries).isEmpty();
+    }
+
+    @Test
+    void an_owner_that_purges_no_more_still_tells_the_fence_of_the_last_purge() {
+        promise();
+        commit();
+        fixture.limits = PurgeLimits.DEFAULT.withAge(0);
+        member = start(OWNER);
+
+        member.purge.handle(LEADER, new PurgeRequest.Ask(1, P, FOUR_MEMBERS.hash(), List.of()), member.event());
+
+        assertThat(store.sent).last().extracting("status", "purgedFence").containsExactly(ReplicaStatus.OK, FENCE);
+    }
+
+    /** A backup that missed such a hinted tombstone would be dated after its purge, and bring the value back. */
+    @Test
+    void a_former_member_may_keep_hints_until_it_has_taken_part_in_a_purge() {
+        assertThat(mayNonMembersKeepHints()).isFalse();
+        promise();
+        commit();
+
+        cause(Obstacle.UNKNOWN_NODE);
+        assertThat(mayNonMembersKeepHints()).isTrue();
+
+        long participants = PurgeRoundNodes.hash(member.event().cluster().view());
+        member.purge.handle(LEADER, new PurgeRequest.Commit(2, P, participants, FENCE, KEYS), member.event());
+        assertThat(mayNonMembersKeepHints()).isFalse();
+    }
+
+    private boolean mayNonMembersKeepHints() {
+        return member.purge.mayNonMembersKeepHints(P, member.event().cluster().view());
+    }
+
     private static Topology removalByForce() {
         List<RingMember> others = FOUR_MEMBERS.members().values().stream()
                 .filter(other -> !other.id().equals(OWNER))

@@ -33,6 +33,9 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     boolean holds;
     boolean keepsHints;
     boolean isIncomplete;
+    /** Whether the node believes that its hints are newer than any purge. */
+    boolean takesHintsForFresh;
+
     boolean canMarkIncomplete = true;
     boolean isPurgeable = true;
     boolean writable = true;
@@ -157,12 +160,17 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
-    public void forgetHintFences() {}
+    public void forgetHintFences() {
+        takesHintsForFresh = false;
+    }
 
     @Override
     public HintDrops hintDrops(int partition, PurgeFence fence, boolean keepOwnVersions) {
         hintsStayFrom = fence;
         hintScans++;
+        if (takesHintsForFresh) {
+            return new HintDrops(List.of(), true);
+        }
         logEntriesOfHints--;
         return new HintDrops(
                 List.of(new Mutation.DropHint(partition, PurgeFixture.KEY, PurgeFixture.B)), logEntriesOfHints < 0);

@@ -625,4 +625,41 @@ class LogTest {
         }
         assertEquals(writer.bytes() + 3 * LogFormat.MARKER_BYTES, onDisk);
     }
+
+    @Test
+    void a_segment_that_a_checkpoint_has_released_is_not_replayed_after_a_crash() throws IOException {
+        LogWriter writer = writer(4096);
+        write(writer, 3, true);
+        writer.roll();
+        write(writer, 1, true);
+
+        List<Mutation> found = new ArrayList<>();
+        assertThat(recoverFrom(2, found).damage()).isEmpty();
+
+        assertEquals(mutations(1), found);
+        assertThat(files(log, ".log")).hasSize(1);
+    }
+
+    @Test
+    void a_whole_frame_that_cannot_be_decoded_is_reported() throws IOException {
+        LogWriter writer = writer(4096);
+        frame.begin();
+        frame.add(Slices.wrap(new byte[] {-1, -1, -1}));
+        writer.commit(frame, true, false);
+
+        assertThat(recover(new ArrayList<>()).damage())
+                .singleElement()
+                .asString()
+                .contains("malformed");
+    }
+
+    @Test
+    void damage_is_reported_again_if_the_node_crashes_before_it_has_recorded_the_loss() throws IOException {
+        long end = write(writer(4096), 3, true).getLast();
+        flip(onlySegment(), end - 1);
+
+        assertThat(recover(new ArrayList<>()).damage())
+                .hasSize(1)
+                .isEqualTo(recover(new ArrayList<>()).damage());
+    }
 }

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The fourth member hears of a later ring. If it was left out, it must hand off its data before it drops it. If it has
@@ -104,6 +105,32 @@ class RingAdoptionTest {
         transition = new RingTransition(node(4), 1, FIVE, TransitionRules.UNANIMITY);
 
         assertThat(judge(FOUR)).isEqualTo(new Decision.KeepOwn());
+    }
+
+    @Test
+    void a_node_that_was_evicted_after_it_had_missed_the_end_of_its_join_was_left_out() {
+        Ring joined = Claim.change(WITHOUT_IT, members(1, 2, 3, 4));
+        transition.settle(WITHOUT_IT);
+        transition.offer(new Proposal(1, node(1), WITHOUT_IT.version(), joined, new TreeSet<>()), new TreeMap<>());
+
+        assertThat(judge(Claim.change(joined, members(1, 2, 3)).withEviction(Eviction.of(node(4), joined))))
+                .isEqualTo(LEFT_OUT);
+    }
+
+    /** With its previous disk, it may have locked a rival that the members are completing. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_without_a_ring_adopts_no_transition_from_a_member_that_it_excludes(boolean isSenderExcluded) {
+        transition = new RingTransition(node(4), 1, Ring.empty(8, 3), TransitionRules.UNANIMITY);
+        Proposal proposal = new Proposal(
+                1,
+                node(2),
+                WITHOUT_IT.version(),
+                Claim.change(WITHOUT_IT, members(2, 3, 4)),
+                new TreeSet<>(isSenderExcluded ? List.of(node(1)) : List.of()));
+
+        assertThat(judge(new RingSnapshot(WITHOUT_IT, proposal, List.of())))
+                .isEqualTo(isSenderExcluded ? new Decision.Ignore() : new Decision.AdoptWithoutMemory(false));
     }
 
     private void changesTo(Ring target, Phase phase) {

@@ -85,4 +85,41 @@ class DoubtfulReadsTest {
                         GetOutcome.Failed.class,
                         failed -> assertThat(failed.failure()).isEqualTo(Failure.UNAVAILABLE));
     }
+
+    @Test
+    void fallbacks_do_not_deny_a_key_whose_owners_cannot_read_their_files() {
+        five.owners(KEY).forEach(owner -> five.disks.get(owner).broken = true);
+
+        GetOutcome outcome = five.get(five.nonOwner(KEY), KEY, MiniCluster.options(2, 0, false, 100));
+
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        GetOutcome.Failed.class,
+                        failed -> assertThat(failed.failure()).isEqualTo(Failure.UNAVAILABLE));
+    }
+
+    @Test
+    void one_intact_owner_confirms_a_miss_although_the_others_are_damaged() {
+        five.disks.get(holder).owned.remove(KEY);
+        five.start(holder);
+
+        GetOutcome outcome = five.get(empty.getFirst(), KEY, MiniCluster.options(1, 0, false, 100));
+
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        GetOutcome.Read.class,
+                        read -> assertThat(read.visible().values()).isEmpty());
+    }
+
+    @Test
+    void a_value_that_only_a_damaged_owner_still_has_is_returned() {
+        five.disks.get(holder).losses.markDamaged(partition);
+
+        GetOutcome outcome = five.get(holder, KEY, MiniCluster.options(1, 0, false, 1_000));
+
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        GetOutcome.Read.class,
+                        read -> assertThat(MiniCluster.texts(read.visible())).containsExactly("v"));
+    }
 }

@@ -134,6 +134,32 @@ class ForwardedOutcomesTest {
                 .isEqualTo(duplicate);
     }
 
+    @Test
+    void a_refusal_after_the_deadline_does_not_speak_for_a_candidate_that_is_still_silent() {
+        begin();
+        while (forwarded.size() < 2 && cluster.puts.isEmpty()) {
+            cluster.pass(10);
+        }
+        cluster.pause(900);
+
+        react(Reaction.REFUSES);
+        cluster.pass(10);
+
+        assertThat(cluster.puts.values()).hasExactlyElementsOfTypes(PutOutcome.Indeterminate.class);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REFUSES", "DOES_NOT_KNOW"})
+    void the_client_is_answered_if_the_asked_node_is_the_last_candidate_and_refuses_too(Reaction reaction) {
+        cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut && forwarded.add(flight);
+        cluster.send(asked, cluster.command(KEY, CausalContext.EMPTY, "v"));
+        cluster.disks.get(asked).writable = false;
+
+        react(reaction);
+
+        assertOutcomeIfOthersAnswer(OVERLOADED, reaction.outcome);
+    }
+
     private void begin() {
         cluster.lost = flight -> flight.message() instanceof VoteRequest
                 || (flight.message() instanceof Message.CoordinatePut && forwarded.add(flight));

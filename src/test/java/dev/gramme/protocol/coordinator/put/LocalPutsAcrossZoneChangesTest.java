@@ -25,6 +25,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Local puts while a member moves from one site to another. */
 class LocalPutsAcrossZoneChangesTest {
@@ -70,8 +72,9 @@ class LocalPutsAcrossZoneChangesTest {
                 .containsExactlyInAnyOrder(List.of(0), List.of(1), List.of(1, 2), List.of(0, 2));
     }
 
-    @Test
-    void a_put_that_reaches_its_coordinator_after_that_has_left_the_site_is_not_acknowledged() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_put_that_reaches_its_coordinator_after_that_has_left_the_site_is_indeterminate(boolean doOthersRefuse) {
         settle(withOwnerInRome(1, owners.get(0)));
         List<MiniCluster.Flight> delayed = new ArrayList<>();
         cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut && delayed.add(flight);
@@ -81,6 +84,8 @@ class LocalPutsAcrossZoneChangesTest {
                 new PutCommand(KEY, CausalContext.EMPTY, 0, value, RequestOptions.DEFAULT.withQuorum(Quorum.LOCAL)));
         settle(withOwnerInRome(2, owners.get(1)));
         cluster.lost = flight -> flight.to().equals(owners.get(1));
+        cluster.refused = flight -> doOthersRefuse && flight.message() instanceof Message.CoordinatePut;
+        cluster.disks.get(asked).writable = !doOthersRefuse;
 
         cluster.deliver(asked, owners.get(0), delayed.getFirst().message());
         cluster.pass(RequestOptions.DEFAULT_TIMEOUT_MILLIS + 100);

@@ -27,6 +27,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The nodes are named by letters: a, b and c own the key. An attempt "s>b" is a hint at s for b. */
 class WritePlanTest {
@@ -227,6 +229,14 @@ class WritePlanTest {
                     .as("seed %d: %s", seed, attempts())
                     .containsAll(topology.owners(partition));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abdst, s>c", "abcst, s>d"})
+    void an_owner_in_only_one_of_the_rings_gets_a_fallback_too(String up, String hint) {
+        begin(CHANGING, "a", 3, up);
+
+        assertThat(attempts()).contains(hint);
     }
 
     private void answerInRandomOrder(Topology topology, List<NodeId> answering, Random random) {

@@ -1,0 +1,150 @@
+package dev.gramme.protocol.backup.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.PurgeRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A page of a backup is sent to one of four nodes. */
+class RestoreOperationTest {
+    private static final Key KEY = Key.of("b", "k");
+    private static final PurgeFence PURGE = PurgeFence.of(9);
+    private static final VersionSet OLD =
+            Register.alone(new Version(new Dot(7, 1), 1, Content.value(Bytes.utf8("old"), "")));
+
+    private final MiniCluster nodes = new MiniCluster(4, 3);
+    private final int partition = nodes.ring.partitionOf(KEY);
+    private final List<NodeId> owners = nodes.owners(KEY);
+    private final NodeId outsider = nodes.nonOwner(KEY);
+
+    @Test
+    void a_page_is_acknowledged_only_when_every_owner_has_its_states_or_a_hint() {
+        nodes.stuckDisk = node -> true;
+        nodes.lost = flight -> flight.message() instanceof Message.ReplicaPut;
+        assertThat(restore(owners.getFirst(), OLD)).isNull();
+
+        assertThat(nodes.held(owners.getFirst(), KEY)).isEqualTo(OLD);
+        assertThat(owners).map(nodes::hints).containsExactly(0L, 1L, 1L);
+    }
+
+    @Test
+    void a_node_that_is_no_owner_delivers_the_states_and_keeps_none() {
+        assertThat(restore(outsider, OLD)).isEqualTo(RestoreOutcome.RESTORED);
+        nodes.sleep(2_000);
+
+        assertThat(owners).map(owner -> nodes.held(owner, KEY)).containsOnly(OLD);
+        assertThat(nodes.held(outsider, KEY)).isEqualTo(VersionSet.EMPTY);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "true, true"})
+    void a_backup_from_before_a_purge_is_refused(boolean isOwner, boolean isCarriedOut) {
+        NodeId asked = isOwner ? owners.getFirst() : outsider;
+        nodes.disks.get(asked).apply(new Mutation.PromiseFence(partition, PURGE));
+        if (isCarriedOut) {
+            nodes.disks.get(asked).apply(new Mutation.Purge(partition, PURGE, List.of()));
+        }
+        nodes.start(asked);
+
+        assertThat(restore(asked, OLD)).extracting(RestoreOutcome::outdated).isEqualTo(true);
+        assertNothingIsStored();
+    }
+
+    @Test
+    void a_purge_that_begins_while_the_keys_are_read_outdates_the_page_too() {
+        List<MiniCluster.Flight> held = new ArrayList<>();
+        nodes.lost = flight -> flight.to().equals(outsider) && held.add(flight);
+        long request = nodes.restore(outsider, List.of(new Message.KeyState(KEY, 0, OLD)));
+        nodes.deliver(
+                owners.getFirst(),
+                outsider,
+                new PurgeRequest.Raise(1, partition, nodes.ring.hash(), PURGE, PurgeFence.NONE, 0));
+
+        nodes.lost = flight -> false;
+        held.forEach(flight -> nodes.deliver(flight.from(), outsider, flight.message()));
+        nodes.pass(50);
+
+        assertThat(nodes.restores.get(request).outdated()).isTrue();
+        assertNothingIsStored();
+    }
+
+    @Test
+    void a_write_whose_dot_the_backup_has_seen_on_another_version_is_not_replaced() {
+        nodes.send(owners.getFirst(), nodes.command(KEY, CausalContext.EMPTY, "new"));
+        VersionSet present = nodes.held(owners.getFirst(), KEY);
+        Dot later = new Dot(present.siblings().getFirst().dot().actor(), 5);
+
+        restore(
+                owners.getFirst(),
+                VersionSet.EMPTY.put(present.context(), new Version(later, 1, Content.value(Bytes.utf8("old"), ""))));
+
+        assertThat(nodes.held(owners.getFirst(), KEY)).isEqualTo(present);
+    }
+
+    @Test
+    void a_key_whose_owners_have_all_lost_their_data_is_restored() {
+        owners.forEach(owner -> nodes.disks.get(owner).losses.markDamaged(partition));
+
+        assertThat(restore(owners.getFirst(), OLD)).isEqualTo(RestoreOutcome.RESTORED);
+        assertThat(nodes.held(owners.getFirst(), KEY)).isEqualTo(OLD);
+    }
+
+    @Test
+    void a_key_that_its_owners_cannot_read_is_not_taken_for_empty() {
+        owners.forEach(owner -> nodes.disks.get(owner).broken = true);
+
+        assertThat(restore(outsider, OLD)).extracting(RestoreOutcome::failure).isEqualTo(Failure.UNAVAILABLE);
+        assertNothingIsStored();
+    }
+
+    @Test
+    void a_check_finds_a_missing_value_and_writes_nothing() {
+        long request = nodes.restore(
+                outsider, new RestoreOptions(PurgeFence.NONE, false, true), List.of(new Message.KeyState(KEY, 0, OLD)));
+
+        assertThat(nodes.restores.get(request).failure()).isEqualTo(Failure.CONDITION_FAILED);
+        assertNothingIsStored();
+    }
+
+    @Test
+    void a_strong_key_is_not_restored_without_a_majority() {
+        nodes.bucket(KEY.bucket(), ConflictPolicy.STRONG);
+        owners.subList(1, 3).forEach(nodes::down);
+
+        assertThat(restore(owners.getFirst(), OLD))
+                .extracting(RestoreOutcome::failure)
+                .isEqualTo(Failure.UNAVAILABLE);
+        assertNothingIsStored();
+    }
+
+    private @Nullable RestoreOutcome restore(NodeId at, VersionSet state) {
+        long request = nodes.restore(at, List.of(new Message.KeyState(KEY, 0, state)));
+        nodes.pass(50);
+        return nodes.restores.get(request);
+    }
+
+    private void assertNothingIsStored() {
+        assertThat(nodes.hints()).isZero();
+        assertThat(nodes.ids).allMatch(node -> nodes.held(node, KEY).values().isEmpty());
+    }
+}
