@@ -68,6 +68,7 @@ public final class SerialLoop implements AutoCloseable {
     private final Consumer<Throwable> onFailure;
     private final Executor eventLoop;
     private final Thread worker;
+    private final EarlyAlarm earlyAlarm;
     /** Opens when no task runs any more after {@link #close} or a failure. */
     private final CountDownLatch ended = new CountDownLatch(1);
     /** Set to hand the loop to the worker, which clears it as it begins to run the tasks. */
@@ -93,6 +94,7 @@ public final class SerialLoop implements AutoCloseable {
         this.ticks = ticks;
         this.onFailure = onFailure;
         this.worker = new Thread(this::work, name);
+        this.earlyAlarm = new EarlyAlarm(() -> LockSupport.unpark(worker));
         // The worker owns the loop from the beginning, so that nothing runs before start().
         queue.add(TICK);
         pending.set(1);
@@ -206,7 +208,7 @@ public final class SerialLoop implements AutoCloseable {
         long due = dueNanos;
         long now = System.nanoTime();
         alarmNanos = isTickQueued ? now + STUCK_NANOS : due;
-        // Checked after the alarm is set: either this sees a new due time, or finishTask() sees the alarm and unparks.
+        // Checked after the alarm is set: either this sees a new due time, or finishTask() sees the alarm.
         if (!workerOwnsLoop && !closed && dueNanos == due) {
             LockSupport.parkNanos(this, alarmNanos - now);
         }
@@ -238,15 +240,13 @@ public final class SerialLoop implements AutoCloseable {
         // Before the count drops to 0, because only the loop's owner may ask the plane.
         if (pending.get() == 1) {
             dueNanos = ticks.dueNanos(now);
+            if (dueNanos - alarmNanos < 0) {
+                earlyAlarm.set(dueNanos);
+            } else {
+                earlyAlarm.cancel();
+            }
         }
-        if (pending.decrementAndGet() > 0) {
-            return false;
-        }
-        // Wake the worker if the tasks have made the tick due before its alarm.
-        if (dueNanos - alarmNanos < 0) {
-            LockSupport.unpark(worker);
-        }
-        return true;
+        return pending.decrementAndGet() == 0;
     }
 
     private void stopOnFailure(Runnable work) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.impl.VertxInternal;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -120,6 +121,55 @@ class SerialLoopTest {
         startAndAwaitIdle();
         loop.execute(new Quick(this::addThread));
         assertEquals("vert.x-eventloop-thread", next());
+    }
+
+    @Test
+    void deadlines_that_are_withdrawn_in_time_do_not_wake_the_worker() throws InterruptedException {
+        Thread worker = startAndAwaitSleep();
+        long sleeps = sleepsOf(worker);
+        long farOffNanos = dueNanos;
+        for (int request = 0; request < 100; request++) {
+            runAndAwait(() -> dueNanos = System.nanoTime() + FAR_OFF_NANOS / 2);
+            runAndAwait(() -> dueNanos = farOffNanos);
+        }
+        // A parked thread may also wake for no reason.
+        assertTrue(sleepsOf(worker) - sleeps < 3, "woken " + (sleepsOf(worker) - sleeps) + " times");
+    }
+
+    @Test
+    void a_sleeping_worker_ticks_at_the_deadline_that_an_event_loop_has_set_last() throws InterruptedException {
+        startAndAwaitSleep();
+        runAndAwait(() -> dueNanos = System.nanoTime() + FAR_OFF_NANOS / 2);
+        runOnEventLoop(() -> {
+            loop.execute(new Quick(() -> dueNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(20)));
+            loop.execute(new Quick(() -> dueNanos += TimeUnit.MILLISECONDS.toNanos(20)));
+        });
+        assertEquals("tick", next());
+    }
+
+    private Thread startAndAwaitSleep() throws InterruptedException {
+        BlockingQueue<Thread> threads = new LinkedBlockingQueue<>();
+        loop.execute(() -> threads.add(Thread.currentThread()));
+        startAndAwaitIdle();
+        Thread worker = threads.take();
+        while (worker.getState() != Thread.State.TIMED_WAITING) {
+            Thread.onSpinWait();
+        }
+        return worker;
+    }
+
+    private static long sleepsOf(Thread thread) {
+        return ManagementFactory.getThreadMXBean()
+                .getThreadInfo(thread.threadId())
+                .getWaitedCount();
+    }
+
+    private void runAndAwait(Runnable work) throws InterruptedException {
+        runOnEventLoop(() -> {
+            loop.execute(new Quick(work));
+            done.add("ran");
+        });
+        assertEquals("ran", next());
     }
 
     @Test
