@@ -147,6 +147,7 @@ final class BridgeServer {
                 settings.bounds().maxFrameBytes(),
                 counts,
                 why -> limits.frameRefused(socket, why));
+        loop.buffers().serve(socket);
         connection.guard();
         connections.put(socket, connection);
         socket.closeHandler(closed -> {
@@ -158,16 +159,16 @@ final class BridgeServer {
             }
         });
         if (tls == null) {
-            servePlain(connection, socket, bridgeHandler);
+            servePlain(connection, bridgeHandler);
         } else {
             secure(tls, connection, socket, bridgeHandler);
         }
     }
 
-    private void servePlain(InboundConnection connection, NetSocket socket, Handler<NetSocket> bridgeHandler) {
+    private void servePlain(InboundConnection connection, Handler<NetSocket> bridgeHandler) {
         connection.setPlain();
         counts.plainConnections.increment();
-        bridgeHandler.handle(socket);
+        connection.handTo(bridgeHandler);
     }
 
     private void secure(
@@ -175,9 +176,9 @@ final class BridgeServer {
         with.accept(socket)
                 .onSuccess(secured -> {
                     if (secured) {
-                        bridgeHandler.handle(socket);
+                        connection.handTo(bridgeHandler);
                     } else if (settings.plainToo()) {
-                        servePlain(connection, socket, bridgeHandler);
+                        servePlain(connection, bridgeHandler);
                     } else {
                         connection.refuse(
                                 "a frame without TLS, and this node needs TLS: start the other one with --tls");

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
  * of the current event loop holds the deadline until it is cancelled. Only the loop's owner may call this class.
  */
 final class EarlyAlarm {
-    /** An event loop rounds its timers up to milliseconds, so the worker is woken this early, and waits for the rest. */
+    /**
+     * An event loop rounds its timers up to milliseconds, so the worker is woken this early, and waits for the rest.
+     */
     private static final long LEAD_NANOS = 1_000_000;
 
     private final Runnable wake;

@@ -44,12 +44,6 @@ public final class BridgeFrames {
 
     private BridgeFrames() {}
 
-    /** Returns the frame that the bridge gets in place of one whose body was decoded already. */
-    public static byte[] sendWithoutBody(String address) {
-        return frame("{\"type\":\"send\",\"address\":\"" + address + "\",\"body\":\"\"}")
-                .getBytes();
-    }
-
     /**
      * Returns a ping, which the bridge answers with a frame of type {@code pong}. The buffer is created each time,
      * because a native image can't keep a buffer that was created during its build.

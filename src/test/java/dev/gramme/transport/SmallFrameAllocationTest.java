@@ -1,0 +1,36 @@
+package dev.gramme.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.protocol.message.Message;
+import dev.gramme.testing.Allocations;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** At ordinary load each message has a frame of its own, so the fixed cost of a frame counts. */
+class SmallFrameAllocationTest {
+    @Test
+    void a_frame_reaches_the_event_bus_without_being_parsed_as_json() {
+        try (Node sender = Node.open("n1", 0, TransportBounds.DEFAULT);
+                Node receiver = Node.open("n2", 0, TransportBounds.DEFAULT)) {
+            sender.reaches(receiver);
+            deliver(sender, receiver, 0);
+            List<Thread> threads = List.copyOf(receiver.receivingThreads);
+
+            // The cheapest frame is one without a ping beside it.
+            long leastBytes = IntStream.rangeClosed(1, 10)
+                    .mapToLong(id -> Allocations.bytesOf(threads, () -> deliver(sender, receiver, id)))
+                    .min()
+                    .orElseThrow();
+
+            assertThat(leastBytes).isBetween(1L, 3_400L);
+        }
+    }
+
+    private static void deliver(Node from, Node to, int id) {
+        Message message = Node.carrying(id, new byte[1]);
+        from.transport.send(to.id, message);
+        Node.soon().until(() -> to.received.remove(message));
+    }
+}
