@@ -2,6 +2,7 @@ package dev.gramme.sim.changes;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.replica.UnorderedWrites;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.history.Excuse;
@@ -39,9 +40,10 @@ public final class OnlyUnorderedWritesAreSaved {
     public List<String> check() {
         List<String> findings = new ArrayList<>();
         for (Acknowledged delete : deletes) {
-            Excuse excuse = cluster.history().hadOlderMembers(delete.beganNanos)
-                    ? Excuse.OLDER_MEMBER
-                    : excuseForLoss(delete, cluster.bucketQuorum());
+            Excuse excuse =
+                    cluster.history().olderMembers().anyLacked(Formats.PRE_CONSENSUS_HISTORIES, delete.beganNanos)
+                            ? Excuse.OLDER_MEMBER
+                            : excuseForLoss(delete, cluster.bucketQuorum());
             if (isBroken(!isSaved(delete), excuse)) {
                 findings.add("a deleted value is in " + UnorderedWrites.BUCKET + ": " + delete);
             }

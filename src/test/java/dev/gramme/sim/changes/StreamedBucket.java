@@ -105,7 +105,9 @@ public final class StreamedBucket {
         }
         for (int number = 0; number < stream.shards(); number++) {
             long id = Objects.requireNonNull(known.getFirst().stream()).id();
-            readers.add(new ShardReader(cluster, new Shard(name, id, number), checker));
+            Shard shard = new Shard(name, id, number);
+            checker.follows(shard);
+            readers.add(new ShardReader(cluster, shard, checker));
             readers.getLast().resume();
         }
         if (cluster.scenario().has(Fault.LOSE_STREAM_HEAD)) {

@@ -36,6 +36,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -74,10 +75,14 @@ public final class StreamsShowEveryChange {
     private final Map<Key, Version> endOfChain = new HashMap<>();
     private final Set<Bytes> inChains = new HashSet<>();
     private final List<String> findings = new ArrayList<>();
+    private final List<Shard> shards = new ArrayList<>();
     private final Set<Shard> closed = new HashSet<>();
 
     /** The keys whose copies differed in the latest comparison, with an excuse. */
     private final Set<Key> excusedCopies = new HashSet<>();
+
+    /** The keys of the final comparison: those for which neither they nor their shards have lost votes. */
+    private final Set<Key> compared = new TreeSet<>();
 
     private int shardsToClose;
     private long endNanos = Long.MAX_VALUE;
@@ -93,6 +98,10 @@ public final class StreamsShowEveryChange {
         this.isStrong = policy == ConflictPolicy.STRONG;
         this.isHistory = stream.isHistory();
         this.excusedNanos = new long[stream.shards()];
+    }
+
+    void follows(Shard shard) {
+        shards.add(shard);
     }
 
     void sent(Key key) {
@@ -122,8 +131,8 @@ public final class StreamsShowEveryChange {
         excusedNanos[shard.number()] = cluster.timeline().nowNanos();
     }
 
-    void streamEnds(int shards) {
-        shardsToClose = shards;
+    void streamEnds(int count) {
+        shardsToClose = count;
         endNanos = Math.min(endNanos, cluster.timeline().nowNanos());
     }
 
@@ -196,6 +205,11 @@ public final class StreamsShowEveryChange {
                 .judges(getClass(), cluster.history().losses().excuseForStrongKeys(needed));
     }
 
+    private boolean isOfShardOf(Key written, Key page) {
+        int number = cluster.partitionOf(written) % excusedNanos.length;
+        return shards.stream().anyMatch(shard -> shard.number() == number && isPageOf(shard, page));
+    }
+
     /** Whether the key is the shard's head, or the copy of one of its pages. */
     private static boolean isPageOf(Shard shard, Key key) {
         return key.bucket().equals(ChangeStream.PAGES)
@@ -222,9 +236,10 @@ public final class StreamsShowEveryChange {
 
     /** Runs the healed cluster until the copy equals the bucket, or the time is up. */
     List<String> await() {
-        if (!judges(
-                key -> key.bucket().equals(ChangeStream.PAGES) || key.bucket().equals(bucket))) {
-            return findings;
+        for (Key key : writes.keySet()) {
+            if (judges(any -> any.equals(key) || isOfShardOf(key, any))) {
+                compared.add(key);
+            }
         }
         long deadline = cluster.timeline().nowNanos() + LIMIT_NANOS;
         List<String> differences;
@@ -243,7 +258,7 @@ public final class StreamsShowEveryChange {
         Map<Key, GetOutcome> bucket = new HashMap<>();
         long deadlineNanos = cluster.timeline().nowNanos() + 3 * LIMIT_NANOS;
         int majority = cluster.rings().settled().owners(0).size() / 2 + 1;
-        for (Key key : writes.keySet()) {
+        for (Key key : compared) {
             GetCommand get = new GetCommand(key, RequestOptions.STRICT.withR(majority));
             for (int attempt = 0;
                     attempt == 0 || (attempt < MAX_READS && bucket.get(key) instanceof GetOutcome.Failed);
@@ -257,7 +272,7 @@ public final class StreamsShowEveryChange {
                         && cluster.timeline().nowNanos() < deadlineNanos);
             }
         }
-        for (int seconds = 0; seconds == 0 || (seconds < 6 && bucket.size() < writes.size()); seconds++) {
+        for (int seconds = 0; seconds == 0 || (seconds < 6 && bucket.size() < compared.size()); seconds++) {
             advance(Timeline.SECOND);
         }
         return bucket;
@@ -267,10 +282,10 @@ public final class StreamsShowEveryChange {
         Map<Key, GetOutcome> bucket = readBucket();
         List<String> differences = new ArrayList<>();
         excusedCopies.clear();
-        if (closed.size() != shardsToClose) {
+        if (closed.size() != shardsToClose && judges(key -> shards.stream().anyMatch(shard -> isPageOf(shard, key)))) {
             differences.add(closed.size() + " shards are closed, instead of " + shardsToClose);
         }
-        for (Key key : writes.keySet()) {
+        for (Key key : compared) {
             if (bucket.get(key) instanceof GetOutcome.Read read) {
                 compare(key, read, differences);
             } else {

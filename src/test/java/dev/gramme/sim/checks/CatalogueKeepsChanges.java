@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.message.Message;
@@ -25,7 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogueKeepsChanges {
     /** @param isUnwritten whether the disk of the node that acknowledged it had no byte left */
     private record Setting(
-            BucketProperties asked, BucketProperty<?> named, long time, long atNanos, boolean isUnwritten) {}
+            NodeId node,
+            BucketProperties asked,
+            BucketProperty<?> named,
+            long time,
+            long atNanos,
+            boolean isUnwritten) {}
 
     private final List<Setting> settings = new ArrayList<>();
     private final List<TableAgreement.Agreed> tableChanges = new ArrayList<>();
@@ -49,8 +55,14 @@ public final class CatalogueKeepsChanges {
         sentBuckets += table.buckets().size();
     }
 
-    public void set(BucketProperties asked, BucketProperty<?> named, long time, long atNanos, boolean isUnwritten) {
-        settings.add(new Setting(asked, named, time, atNanos, isUnwritten));
+    public void set(
+            NodeId node,
+            BucketProperties asked,
+            BucketProperty<?> named,
+            long time,
+            long atNanos,
+            boolean isUnwritten) {
+        settings.add(new Setting(node, asked, named, time, atNanos, isUnwritten));
     }
 
     public void mayDelete(BucketProperties table) {
@@ -74,12 +86,13 @@ public final class CatalogueKeepsChanges {
         }
         for (Setting setting : settings) {
             // A property is acknowledged by the one node that was asked.
-            Excuse excuse = history.losses().excuseForMissing(1, setting.atNanos(), setting.atNanos(), Long.MAX_VALUE);
+            Excuse excuse = history.losses().excuseForDisk(setting.node(), setting.atNanos());
             judge(violation(setting, all), setting.isUnwritten() ? Excuse.DISK_REFUSES : excuse, history)
                     .ifPresent(findings::add);
         }
         for (TableAgreement.Agreed change : tableChanges) {
-            judge(violation(change, all), history.losses().excuseForStrongBuckets(Catalogue.AGREEMENTS), history)
+            String bucket = Objects.requireNonNull(change.after()).bucket();
+            judge(violation(change, all), history.losses().excuseForTable(bucket), history)
                     .ifPresent(findings::add);
         }
         return findings;

@@ -176,8 +176,8 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
             return Excuse.COPIES_LOST;
         }
         Losses losses = cluster.history().losses();
-        if (Bucket.isStrong(write.key) && losses.excuseForStrongKey(write.key) instanceof Excuse lostVotes) {
-            return lostVotes;
+        if (Bucket.isStrong(write.key) && losses.soundSinceNanos(write.key) > write.askedNanos) {
+            return Excuse.COPIES_LOST;
         }
         return losses.excuseForMissing(
                 Holdings.withKey(write.key),

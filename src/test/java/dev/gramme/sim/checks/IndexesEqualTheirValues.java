@@ -25,6 +25,7 @@ import dev.gramme.sim.cluster.SimStore;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.history.Holdings;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -35,21 +36,26 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Checks that each index of a healed cluster is built, and lists exactly the values that have its fields, in their
  * order, at every owner. Nothing may be left of a dropped index. The nodes must achieve that without an operator,
- * unless a rollback has stayed unnoticed.
+ * except for the values that an unnoticed rollback has touched.
  */
 public final class IndexesEqualTheirValues {
     private static final long LIMIT_NANOS = 60 * Timeline.SECOND;
 
     private record Found(int due, FullName name) {}
 
+    /** @param isUndone whether unnoticed rollbacks have touched all the values whose entries are wrong */
+    private record WrongEntries(String description, boolean isUndone) {}
+
     private final SimCluster cluster;
     private final List<IndexedBucket> buckets;
-    private final List<String> wrongEntries = new ArrayList<>();
+    private final List<WrongEntries> wrongEntries = new ArrayList<>();
     private SortedMap<Key, VersionSet> states = new TreeMap<>();
     private long wallMillis;
 
@@ -62,19 +68,37 @@ public final class IndexesEqualTheirValues {
         if (buckets.isEmpty()) {
             return List.of();
         }
-        Timeline timeline = cluster.timeline();
-        long deadline = timeline.nowNanos() + LIMIT_NANOS;
-        List<String> remaining = remaining();
-        if (!wrongEntries.isEmpty() && cluster.history().losses().rollbacks().isAnyUnnoticed()) {
+        long deadlineNanos = cluster.timeline().nowNanos() + LIMIT_NANOS;
+        List<String> remaining =
+                await(deadlineNanos, () -> wrongEntries.stream().allMatch(WrongEntries::isUndone));
+        if (!wrongEntries.isEmpty() && wrongEntries.stream().allMatch(WrongEntries::isUndone)) {
             // No node knows that a check is due, so the manual tells the operator to start one.
             wrongEntries.forEach(wrong -> cluster.history().tally().excused(getClass(), Excuse.COPIES_LOST));
             cluster.serving().forEach(process -> process.postToDataPlanes(new DataEvent.RepairNow(null)));
+            remaining = await(cluster.timeline().nowNanos() + LIMIT_NANOS, wrongEntries::isEmpty);
         }
-        while (!(remaining.isEmpty() && wrongEntries.isEmpty()) && timeline.nowNanos() < deadline) {
+        return Stream.concat(remaining.stream(), wrongEntries.stream().map(WrongEntries::description))
+                .toList();
+    }
+
+    private List<String> await(long deadlineNanos, BooleanSupplier areEntriesDone) {
+        Timeline timeline = cluster.timeline();
+        List<String> remaining = remaining();
+        while (!(remaining.isEmpty() && areEntriesDone.getAsBoolean()) && timeline.nowNanos() < deadlineNanos) {
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND / 2);
             remaining = remaining();
         }
-        return Stream.concat(remaining.stream(), wrongEntries.stream()).toList();
+        return remaining;
+    }
+
+    /** Whether a rollback that no node has noticed has undone a change of this value, or of one of its entries. */
+    private boolean isUndone(Key value, String hidden) {
+        return cluster.history()
+                .losses()
+                .rollbacks()
+                .isUnnoticed(Holdings.withAnyKey(key -> key.equals(value)
+                        || (key.bucket().equals(hidden)
+                                && Entries.valueOf(key, cluster.partitions()).equals(value))));
     }
 
     /** Finds the {@link #wrongEntries}, and returns what else is amiss. */
@@ -141,10 +165,20 @@ public final class IndexesEqualTheirValues {
         for (int replica = 0; replica < cluster.rings().settled().owners(0).size(); replica++) {
             List<FullName> listed = listed(bucket, query, replica);
             if (!listed.equals(expected)) {
-                wrongEntries.add(Entries.bucketOf(bucket.bucket(), index) + " lists " + listed + " for " + city
-                        + " at owner " + replica + ", not " + expected);
+                String hidden = Entries.bucketOf(bucket.bucket(), index);
+                Set<FullName> undone = Stream.concat(listed.stream(), expected.stream())
+                        .distinct()
+                        .filter(name -> isUndone(Key.of(bucket.bucket(), name, cluster.partitions()), hidden))
+                        .collect(Collectors.toSet());
+                wrongEntries.add(new WrongEntries(
+                        hidden + " lists " + listed + " for " + city + " at owner " + replica + ", not " + expected,
+                        without(listed, undone).equals(without(expected, undone))));
             }
         }
+    }
+
+    private static List<FullName> without(List<FullName> names, Set<FullName> omitted) {
+        return names.stream().filter(name -> !omitted.contains(name)).toList();
     }
 
     /** Answers a query from the entries that one owner of each partition has. */
@@ -181,7 +215,7 @@ public final class IndexesEqualTheirValues {
                 Key key = Entries.valueOf(entry, cluster.partitions());
                 if (!Entries.of(key, resolved(bucket, key), List.of(index), cluster.partitions())
                         .containsKey(entry)) {
-                    wrongEntries.add(entry + " is left of an earlier value");
+                    wrongEntries.add(new WrongEntries(entry + " is left of an earlier value", isUndone(key, hidden)));
                 }
             }
         });

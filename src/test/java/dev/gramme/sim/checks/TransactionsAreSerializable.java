@@ -76,6 +76,10 @@ public final class TransactionsAreSerializable {
 
     private final List<Operation> operations = new ArrayList<>();
     private final List<String> findings = new ArrayList<>();
+
+    /** By the time of each recovery from lost votes, the totals that audits have found until the next loss. */
+    private final SortedMap<Long, Set<Long>> totalsAfterRecovery = new TreeMap<>();
+
     private final LongSupplier soundSinceNanos;
     private final Tally tally;
 
@@ -140,18 +144,26 @@ public final class TransactionsAreSerializable {
         decided(read, true, new TreeMap<>(Map.of(account, found.version)), nowNanos);
     }
 
-    /** A transaction has read all accounts that transfers use. */
+    /**
+     * A transaction has read all accounts that transfers use. Lost votes may have left half of a transfer behind, so
+     * after a recovery the total need not be 0, but it must not change again.
+     */
     public synchronized void audited(Operation audit, Collection<Account> all) {
-        if (all.stream().mapToLong(Account::balance).sum() != 0) {
+        long total = all.stream().mapToLong(Account::balance).sum();
+        if (!isSound(audit)) {
+            return;
+        }
+        if (audit.soundSinceNanos > 0) {
+            totalsAfterRecovery
+                    .computeIfAbsent(audit.soundSinceNanos, first -> new TreeSet<>())
+                    .add(total);
+        } else if (total != 0) {
             report("the balances do not add up to 0 for " + audit + ": " + all);
         }
     }
 
-    /** Ignores the finding if votes were ever lost, which may have left half of a transfer behind. */
     public synchronized void report(String finding) {
-        if (soundSinceNanos.getAsLong() == 0) {
-            findings.add(finding);
-        }
+        findings.add(finding);
     }
 
     public synchronized long committed() {
@@ -166,6 +178,11 @@ public final class TransactionsAreSerializable {
                 .collect(Collectors.groupingBy(each -> each.soundSinceNanos, TreeMap::new, Collectors.toList()))
                 .values()
                 .forEach(this::check);
+        totalsAfterRecovery.forEach((nanos, totals) -> {
+            if (totals.size() > 1) {
+                report("after the recovery at " + History.seconds(nanos) + ", the balances add up to " + totals);
+            }
+        });
         return List.copyOf(findings);
     }
 

@@ -113,6 +113,7 @@ public final class CatalogueClient {
         process.changeBuckets(request -> new ControlEvent.SetBucket(request, asked, Set.of(named)), answer -> {
             if (answer.error().isEmpty()) {
                 checker.set(
+                        process.node(),
                         asked,
                         named,
                         answer.properties().timeOf(named),

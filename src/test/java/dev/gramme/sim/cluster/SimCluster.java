@@ -164,9 +164,7 @@ public final class SimCluster {
         Set<Fault> faults = scenario.faults();
         this.olderVersions = new OlderVersions(
                 scenario, pool.remaining().stream().map(SimNode::id).toList(), random.fork("older programs"));
-        if (faults.contains(Fault.ROLLING_UPGRADE)) {
-            history.recordMixedVersions();
-        }
+        olderVersions.nodes().forEach(node -> history.olderMembers().record(node, olderVersions.formatOf(node)));
         this.purging = workload.equals(Workload.MANY_DELETES)
                 || workload.equals(Workload.STRONG)
                 || workload.equals(Workload.HISTORY)

@@ -392,9 +392,7 @@ public final class FaultInjector {
             applyFor(nanos / 4, next::stopCleanly, next::start);
             cluster.olderVersions().upgrade(next.id());
             cluster.reached(RareCase.NODE_UPGRADED);
-            if (older.size() == 1) {
-                cluster.history().recordUpgraded(timeline.nowNanos());
-            }
+            cluster.history().olderMembers().recordUpgraded(next.id(), timeline.nowNanos());
         }
     }
 

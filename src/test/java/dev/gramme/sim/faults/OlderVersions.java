@@ -47,7 +47,7 @@ public final class OlderVersions {
         }
     }
 
-    private int formatOf(NodeId node) {
+    public int formatOf(NodeId node) {
         return formats.getOrDefault(node, MessageCodec.FORMAT);
     }
 

@@ -40,8 +40,7 @@ public final class History {
     private final Map<Start, String> sitesOfLocalRequests = new HashMap<>();
 
     private int listings;
-    private boolean mixedVersions;
-    private long upgradedNanos = Long.MAX_VALUE;
+    private final OlderMembers olderMembers = new OlderMembers();
 
     /**
      * @param replicas N
@@ -51,11 +50,6 @@ public final class History {
     public History(int replicas, long maxUnsyncedNanos) {
         this.replicas = replicas;
         this.losses = new Losses(replicas, maxUnsyncedNanos);
-    }
-
-    /** Records that some nodes run a released version. */
-    public void recordMixedVersions() {
-        mixedVersions = true;
     }
 
     /** Records that the request which {@code asked} gets at this time has a local quorum. */
@@ -71,13 +65,8 @@ public final class History {
                         && site.equals(sitesOfLocalRequests.get(new Start(read.asked(), read.invokedNanos()))));
     }
 
-    /** Records that the last older member has stopped for its upgrade. */
-    public void recordUpgraded(long nowNanos) {
-        upgradedNanos = nowNanos;
-    }
-
-    public boolean hadOlderMembers(long nanos) {
-        return mixedVersions && nanos <= upgradedNanos;
+    public OlderMembers olderMembers() {
+        return olderMembers;
     }
 
     public Tally tally() {

@@ -1,7 +1,9 @@
 package dev.gramme.sim.history;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,6 +16,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The failures in which nodes may have lost data, and the operations that they excuse. */
@@ -205,6 +208,16 @@ public final class Losses {
         return crashesBeforeSync(invokedNanos, answeredNanos) > 0 ? Excuse.NOT_YET_SYNCED : null;
     }
 
+    /** Returns why something that only this node had at that time may be gone; else null. */
+    public @Nullable Excuse excuseForDisk(NodeId node, long nanos) {
+        if (Stream.of(Kind.SILENT, Kind.WIPED_DISK, Kind.REMOVED).anyMatch(kind -> hasHad(node, kind, nanos))) {
+            return Excuse.COPIES_LOST;
+        }
+        return hasHad(node, Kind.UNSYNCED_WRITES, nanos) && crashesBeforeSync(nanos, nanos) > 0
+                ? Excuse.NOT_YET_SYNCED
+                : null;
+    }
+
     /**
      * An expired hint is passed on to the other owners, which may leave only N - 1 copies. If that many are lost, the
      * disk of the fallback that once had the last one counts too.
@@ -305,13 +318,26 @@ public final class Losses {
         return votesLostNanos(key).isPresent() ? Excuse.COPIES_LOST : null;
     }
 
+    /** For an operation that rests on the agreed definition of the table in this bucket. */
+    public @Nullable Excuse excuseForTable(String bucket) {
+        return excuseForStrongKey(Key.of(Catalogue.AGREEMENTS, TableBuckets.prefixOf(bucket)));
+    }
+
+    /** Whether any of these keys has lost votes since that time. */
+    public boolean haveLostVotesSince(Predicate<Key> keys, long nanos) {
+        return lostVotes.stream()
+                .filter(loss -> loss.atNanos >= nanos || loss.keys.equals(Holdings.UNKNOWN))
+                .map(LostVotes::keys)
+                .anyMatch(Holdings.withAnyKey(keys));
+    }
+
     /** For an operation that may rest on any key of these buckets. */
     public @Nullable Excuse excuseForStrongBuckets(String... buckets) {
         return excuseForStrongKeys(key -> List.of(buckets).contains(key.bucket()));
     }
 
     public @Nullable Excuse excuseForStrongKeys(Predicate<Key> keys) {
-        return lostVotes.stream().map(LostVotes::keys).anyMatch(Holdings.withAnyKey(keys)) ? Excuse.COPIES_LOST : null;
+        return haveLostVotesSince(keys, 0) ? Excuse.COPIES_LOST : null;
     }
 
     /** Returns the nodes that have ever been removed by force. */

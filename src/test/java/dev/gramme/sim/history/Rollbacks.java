@@ -84,8 +84,9 @@ public final class Rollbacks {
                                 && (fromNanos < each.noticedNanos || each.mayBeCopied || isCopiedByRebuild)));
     }
 
-    public boolean isAnyUnnoticed() {
-        return all.stream().anyMatch(rollback -> rollback.noticedNanos == NEVER);
+    /** Whether no node has noticed the rollback of one of these disks. */
+    public boolean isUnnoticed(Predicate<Holdings> holders) {
+        return all.stream().anyMatch(rollback -> rollback.noticedNanos == NEVER && holders.test(rollback.undone));
     }
 
     long nodesSince(long nanos) {

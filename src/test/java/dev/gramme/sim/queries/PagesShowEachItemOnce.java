@@ -4,6 +4,7 @@ import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.protocol.query.ItemPage;
+import dev.gramme.sim.checks.SteadyRing;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
@@ -71,6 +72,7 @@ public final class PagesShowEachItemOnce {
         private final @Nullable Item start;
         private final Reservation memory;
         private final long beganNanos = cluster.timeline().nowNanos();
+        private final SteadyRing ring = new SteadyRing(cluster);
         private final boolean isLinearizable;
         private final List<Put> replicated;
         private final List<Item> examined = new ArrayList<>();
@@ -162,11 +164,16 @@ public final class PagesShowEachItemOnce {
             if (excuseForLostVotes(current.item) != null) {
                 return Excuse.COPIES_LOST;
             }
-            if (search.stored().table().isAlwaysWritable() && !search.isConsistent()) {
-                return Excuse.SLOPPY_QUORUM;
-            }
             Predicate<Holdings> holders = Holdings.withKey(search.stored().keyOf(current.item))
                     .or(Holdings.withKey(search.listedKeyOf(current.item)));
+            // A sloppy listing asks only owners, but settles for one, even if it is new or has just lost its disk.
+            if (search.stored().table().isAlwaysWritable()
+                    && !search.isConsistent()
+                    && (!ring.hasLasted()
+                            || cluster.history().losses().excuseForLosing(holders, 1, beganNanos, beganNanos)
+                                    != null)) {
+                return Excuse.SLOPPY_QUORUM;
+            }
             return isLinearizable
                     ? null
                     : cluster.history()

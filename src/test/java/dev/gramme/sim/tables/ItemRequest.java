@@ -14,26 +14,31 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Sites;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.UsedTables;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.table.ItemRouting;
 import dev.gramme.protocol.transaction.Transaction;
+import dev.gramme.sim.checks.SteadyRing;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Holdings;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A request for an item, which finds its table by name at the asked node, as the DynamoDB front end does. */
@@ -47,6 +52,11 @@ final class ItemRequest {
     /** The nodes that did not take the bucket for retired when the request began. */
     private final Set<NodeId> uninformed;
 
+    /** The nodes that had the item when the request began. */
+    private final Set<NodeId> holders;
+
+    private final SteadyRing ring;
+    private final int bucketR;
     private final SimCluster cluster;
     private final UsedTables used;
     private final int usualCopies;
@@ -68,6 +78,12 @@ final class ItemRequest {
                 .filter(each -> !isInformed(each))
                 .map(SimNode::id)
                 .collect(Collectors.toSet());
+        this.holders = cluster.nodes().stream()
+                .filter(each -> !each.stored().state(key).values().isEmpty())
+                .map(SimNode::id)
+                .collect(Collectors.toSet());
+        this.ring = new SteadyRing(cluster);
+        this.bucketR = bucket.r();
     }
 
     /** Returns null if the node knows no such table. */
@@ -166,7 +182,31 @@ final class ItemRequest {
         if (isQuorum && !isInformed(node)) {
             return Excuse.CATALOGUE_MISSED;
         }
-        return cluster.history().hadOlderMembers(beganNanos) ? Excuse.OLDER_MEMBER : null;
+        // Only a sloppy write has fallbacks. An older node does not mark its requests, and refuses none.
+        Collection<NodeId> asked = isWrite && table.isAlwaysWritable()
+                ? process.topology().members()
+                : process.topology().owners(cluster.partitionOf(key));
+        return Stream.concat(Stream.of(node.id()), asked.stream()).anyMatch(this::wasOlder)
+                ? Excuse.OLDER_MEMBER
+                : null;
+    }
+
+    private boolean wasOlder(NodeId id) {
+        return cluster.history().olderMembers().lacked(id, Formats.RETIRED_BUCKETS, beganNanos);
+    }
+
+    /**
+     * Whether this consistent read of an always-writable table could do without all the owners that had the item when
+     * it began. The put's quorum was sloppy, so fallbacks may have taken their place.
+     */
+    boolean mayMissHolders() {
+        List<NodeId> owners = cluster.rings().settled().owners(cluster.partitionOf(key));
+        Sites sites = process.view().sites();
+        List<NodeId> asked = sites.areApart() ? sites.near(owners) : owners;
+        int r = sites.areApart() ? 1 : Math.min(usualCopies, bucketR);
+        return !ring.hasLasted()
+                || asked.stream().filter(id -> !holders.contains(id)).count() >= r
+                || asked.isEmpty();
     }
 
     private int copies() {
@@ -187,7 +227,7 @@ final class ItemRequest {
                             cluster.timeline().nowNanos());
         }
         Excuse ofItem = history.losses().excuseForStrongKey(key);
-        return ofItem != null ? ofItem : history.losses().excuseForStrongBuckets(Catalogue.AGREEMENTS);
+        return ofItem != null ? ofItem : history.losses().excuseForTable(key.bucket());
     }
 
     /** Whether the disks of all nodes together have the item. */

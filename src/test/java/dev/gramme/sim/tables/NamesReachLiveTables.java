@@ -52,7 +52,7 @@ public final class NamesReachLiveTables {
         if (read.isTableDeleted() && read.excuseForDeletedTable(false) instanceof Excuse excuse) {
             return excuse;
         }
-        return put.table.isAlwaysWritable() ? Excuse.SLOPPY_QUORUM : put.excuseForLoss();
+        return put.table.isAlwaysWritable() && read.mayMissHolders() ? Excuse.SLOPPY_QUORUM : put.excuseForLoss();
     }
 
     /** Checks the items of the live tables. Call it before each deletion, and at the end. */

@@ -1,7 +1,6 @@
 package dev.gramme.sim.tables;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -118,15 +117,15 @@ public final class OnlyDueItemsVanish {
                 && session.endsSeconds + TableLife.RENEWAL_SECONDS >= latestSeconds) {
             return "it was renewed";
         }
-        if (session.isAfterDisabling && !mayHaveForgottenDisabling()) {
+        if (session.isAfterDisabling && !mayHaveForgottenDisabling(session.key.bucket())) {
             return "expiry was disabled before it was written";
         }
         return session.endsSeconds >= latestSeconds ? "no clock has passed its time" : null;
     }
 
     /** Disks that go back to snapshots may undo the change of a table, in the catalogue and in its agreement. */
-    private boolean mayHaveForgottenDisabling() {
-        return !judges(cluster.history().losses().excuseForStrongBuckets(Catalogue.AGREEMENTS));
+    private boolean mayHaveForgottenDisabling(String bucket) {
+        return !judges(cluster.history().losses().excuseForTable(bucket));
     }
 
     /** Returns null if all nodes that knew the table have lost their disks. */

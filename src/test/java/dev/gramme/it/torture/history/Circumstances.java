@@ -74,7 +74,7 @@ public final class Circumstances {
     /** Tells a history what happened between these times. */
     void addTo(History history, long fromNanos, long untilNanos) {
         if (fromNanos < upgradedNanos) {
-            history.recordMixedVersions();
+            history.olderMembers().recordUnknown();
         }
         history.times().recordBound(0, 0, Long.MAX_VALUE);
         wrongClocks.forEach(clock -> history.times().recordBound(clock.errorMillis, clock.fromNanos, clock.untilNanos));

@@ -1,6 +1,7 @@
 package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
@@ -8,12 +9,14 @@ import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a writer can replace its own write without reading first: the context in the answer covers the new
  * version. Otherwise two writes in a row by one client would be siblings. Last-write-wins buckets have no siblings and
- * are not checked. During a rolling upgrade, answers that pass an older node have no single
- * versions in their contexts.
+ * are not checked. An answer that passes a node from before {@link Formats#RANGES} may lose single versions of its
+ * context.
  */
 public final class WritersSeeTheirWrites implements Checker {
     @Override
@@ -25,10 +28,7 @@ public final class WritersSeeTheirWrites implements Checker {
             }
             for (Write.Attempt attempt : write.attempts()) {
                 if (attempt.outcome() instanceof PutOutcome.Written written
-                        && history.tally()
-                                .judges(
-                                        getClass(),
-                                        history.hadOlderMembers(attempt.invokedNanos()) ? Excuse.OLDER_MEMBER : null)
+                        && history.tally().judges(getClass(), excuse(history, attempt, written))
                         && !written.context().covers(written.dot())) {
                     found.add(write + " of " + write.key() + " was written as " + written.dot() + " at "
                             + written.coordinator() + ", but the answer had only the context " + written.context());
@@ -36,5 +36,12 @@ public final class WritersSeeTheirWrites implements Checker {
             }
         }
         return found;
+    }
+
+    private static @Nullable Excuse excuse(History history, Write.Attempt attempt, PutOutcome.Written written) {
+        boolean isTrimmed = !written.context().covers(written.dot())
+                && Stream.of(attempt.asked(), written.coordinator())
+                        .anyMatch(node -> history.olderMembers().lacked(node, Formats.RANGES, attempt.invokedNanos()));
+        return isTrimmed ? Excuse.OLDER_MEMBER : null;
     }
 }

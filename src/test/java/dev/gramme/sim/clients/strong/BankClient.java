@@ -27,6 +27,7 @@ import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.scenario.Feature;
@@ -301,6 +302,7 @@ public final class BankClient {
     private void lease() {
         Key key = Key.of(Bucket.STRONG, "lease" + ++names);
         Content held = Content.value(Bytes.utf8("held"), "text/plain");
+        long beganNanos = timeline.nowNanos();
         this.<PutOutcome>ask(
                 (process, reply) -> {
                     long expires = cluster.node(process.node()).now().wallMillis() + LEASE_MILLIS;
@@ -310,7 +312,8 @@ public final class BankClient {
                     if (outcome instanceof PutOutcome.Written taken) {
                         PutCommand renewal = command(key, new Action.Put(held), ifMatch(taken.dot()));
                         timeline.after(
-                                random.between(LEASE_MILLIS / 2, LEASE_MILLIS) * Timeline.MILLI, () -> renew(renewal));
+                                random.between(LEASE_MILLIS / 2, LEASE_MILLIS) * Timeline.MILLI,
+                                () -> renew(renewal, beganNanos));
                     } else {
                         next();
                     }
@@ -318,10 +321,10 @@ public final class BankClient {
     }
 
     /** If the renewal commits, the lease has never been gone. */
-    private void renew(PutCommand renewal) {
+    private void renew(PutCommand renewal, long leasedNanos) {
         Set<String> seen = new TreeSet<>();
         Consumer<String> note = what -> {
-            if (seen.add(what) && seen.size() == 2) {
+            if (seen.add(what) && seen.size() == 2 && judgesLease(renewal.key(), leasedNanos)) {
                 history.report(renewal.key() + " was renewed although a read found it expired");
             }
         };
@@ -343,6 +346,14 @@ public final class BankClient {
             }
             next();
         });
+    }
+
+    private boolean judgesLease(Key lease, long leasedNanos) {
+        boolean isLost = cluster.history()
+                .losses()
+                .haveLostVotesSince(
+                        key -> key.equals(lease) || key.bucket().equals(Catalogue.TRANSACTIONS), leasedNanos);
+        return cluster.history().tally().judges(TransactionsAreSerializable.class, isLost ? Excuse.COPIES_LOST : null);
     }
 
     /** Reads all keys once the cluster has converged, and returns what is wrong with the history. */
