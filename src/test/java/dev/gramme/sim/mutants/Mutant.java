@@ -8,6 +8,7 @@ import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.backups.RestoresFinish;
 import dev.gramme.sim.changes.MissedBucketsKeepPromises;
+import dev.gramme.sim.changes.OnlyUnorderedWritesAreSaved;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
 import dev.gramme.sim.checks.AutomaticChangesDoNoHarm;
@@ -69,6 +70,7 @@ import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.queries.PagesShowEachItemOnce;
 import dev.gramme.sim.scenario.Scenario;
 import dev.gramme.sim.tables.LocalIndexesAreConsistent;
+import dev.gramme.sim.tables.NamesReachLiveTables;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
 import java.util.function.Supplier;
 
@@ -425,7 +427,9 @@ enum Mutant {
     WRITES_PAST_LOCKS("transactions", TransactionsAreSerializable.class, TransactionMutants.WritesPastLocks::new),
     PURGES_LOCKED_KEYS("transactions", TransactionsAreSerializable.class, TransactionMutants.PurgesLockedKeys::new),
     EXPIRES_LOCKED_VALUES(
-            "transactions", TransactionsAreSerializable.class, TransactionMutants.ExpiresLockedValues::new),
+            "transactions",
+            TransactionsAreSerializable.class,
+            () -> new TransactionMutants.ExpiresLockedValues(always -> true)),
     NEVER_SWEEPS("transactions during crashes", NoLockIsLeft.class, TransactionMutants.NeverSweeps::new),
     KEEPS_NOTES_IN_MEMORY(
             "transactions while all nodes crash", NoLockIsLeft.class, IndexMutants.KeepsOutboxInMemory::new),
@@ -525,6 +529,58 @@ enum Mutant {
             "indexes + LATE_WITNESS + FEW_PARTITIONS + NO_BACKUPS",
             IndexesEqualTheirValues.class,
             LossMutants.RestoresNoEntries::new),
+    RETURNS_EMPTY_CONTEXTS_DURING_UPGRADE(
+            "a rolling upgrade + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            WritersSeeTheirWrites.class,
+            MaskedMutants.ReturnsEmptyContextsDuringUpgrade::new),
+    SERVES_DELETED_TABLES_DURING_UPGRADE(
+            "tables are created again + ROLLING_UPGRADE + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            NamesReachLiveTables.class,
+            MaskedMutants.UnderratesOlderMembers::new),
+    SAVES_DELETED_VALUES_DURING_UPGRADE(
+            "an emptied bucket becomes strong + ROLLING_UPGRADE + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            OnlyUnorderedWritesAreSaved.class,
+            MaskedMutants.UnderratesOlderMembers::new),
+    READS_ITEMS_FROM_ONE_OWNER(
+            "tables are created again + DROP + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            NamesReachLiveTables.class,
+            MaskedMutants.ReadsItemsFromOneOwner::new),
+    SKIPS_ENTRIES_OF_WRITABLE_TABLES(
+            "queries during crashes and network partitions + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            PagesShowEachItemOnce.class,
+            MaskedMutants.SkipsEntriesOfWritableTables::new),
+    NEGATES_BALANCES_AFTER_ROLLBACK(
+            "transactions + RESTORE_ALL_SNAPSHOTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + 14 seconds",
+            TransactionsAreSerializable.class,
+            MaskedMutants.NegatesBalances::new),
+    EXPIRES_LOCKED_VALUES_AFTER_ROLLBACK(
+            "transactions + RESTORE_ALL_SNAPSHOTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + 18 seconds",
+            TransactionsAreSerializable.class,
+            () -> new TransactionMutants.ExpiresLockedValues(MaskedMutants::hasLostVotes)),
+    LOCKS_NOTHING_AFTER_ROLLBACK(
+            "transactions + RESTORE_ALL_SNAPSHOTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            TransactionsAreSerializable.class,
+            MaskedMutants.LocksNothing::new),
+    BACKS_UP_NO_RECOVERED_KEYS(
+            "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS",
+            CompleteBackupsHaveEverything.class,
+            MaskedMutants.OmitsRecoveredKeys::new),
+    STOPS_ALL_SHARDS_AFTER_ROLLBACK(
+            "a snapshot with a late witness + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + FEW_CLIENTS + STREAMS + 4 nodes",
+            StreamsShowEveryChange.class,
+            MaskedMutants.StopsAllShards::new),
+    FORGETS_UNTOUCHED_ENTRIES(
+            "indexes + RESTORE_ALL_SNAPSHOTS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + 12 seconds",
+            IndexesEqualTheirValues.class,
+            MaskedMutants.ForgetsUntouchedEntries::new),
+    FORGETS_ITEMS_OF_OTHER_TABLES(
+            "items expire + RESTORE_ALL_SNAPSHOTS + RECREATED_TABLES + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + 14 seconds",
+            OnlyDueItemsVanish.class,
+            MaskedMutants.ForgetsItemsOfOtherTables::new),
+    UNDOES_PROPERTIES_BEFORE_LOSS(
+            "the catalogue during network partitions + WIPE_ONCE + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            CatalogueKeepsChanges.class,
+            MaskedMutants.UndoesPropertiesBeforeLoss::new),
     CONFIRMS_WHILE_REBUILDING(
             "two replicas despite isolated nodes + WIPE_ONCE + LONG_ABSENCE + FEW_PARTITIONS + NO_BACKUPS",
             OnlyOwnersDenyKeys.class,

@@ -26,6 +26,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.protocol.transaction.TransactionStatus;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.cluster.Tampering;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +78,7 @@ public final class TransactionMutants {
                 && TransactionStatus.stateOf(record) == state;
     }
 
-    private static PutCommand with(PutCommand command, Action action) {
+    static PutCommand with(PutCommand command, Action action) {
         return new PutCommand(
                 command.key(), command.seen(), 0, action, command.options(), command.requestTime(), command.mode());
     }
@@ -256,7 +258,12 @@ public final class TransactionMutants {
 
     /** A value expires under its lock. The clocks must agree. */
     static final class ExpiresLockedValues implements Tampering {
+        private final Predicate<SimCluster> isActive;
         private @Nullable SimNode clock;
+
+        ExpiresLockedValues(Predicate<SimCluster> isActive) {
+            this.isActive = isActive;
+        }
 
         @Override
         public void started(SimNode node) {
@@ -267,7 +274,8 @@ public final class TransactionMutants {
         public ReplicaStore store(NodeId self, ReplicaStore store) {
             return changingLocked(store, state -> {
                 Version held = StrongKeyMachine.versionOf(state);
-                return held.content().isExpired(clock.now().wallMillis())
+                return isActive.test(clock.cluster())
+                                && held.content().isExpired(clock.now().wallMillis())
                         ? new VersionSet(
                                 state.context(),
                                 List.of(new Version(held.dot(), held.time(), Content.delete())),
