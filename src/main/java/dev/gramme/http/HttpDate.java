@@ -4,8 +4,8 @@ import io.netty.handler.codec.DateFormatter;
 import io.netty.util.AsciiString;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
 import java.util.Date;
 
 /**
@@ -13,6 +13,8 @@ import java.util.Date;
  * (section 6.6.1).
  */
 public final class HttpDate {
+    private static final int MILLIS_PER_DAY = 86_400_000;
+
     private record Second(long number, AsciiString text) {}
 
     /** The current second. It is formatted once a second and not once an answer. */
@@ -20,36 +22,42 @@ public final class HttpDate {
 
     private HttpDate() {}
 
-    public static String of(long millis) {
-        LocalDateTime time = LocalDateTime.ofEpochSecond(Math.floorDiv(millis, 1_000), 0, ZoneOffset.UTC);
-        if (time.getYear() > 9999) {
-            return DateFormatter.format(new Date(millis));
+    public static AsciiString of(long millis) {
+        LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(millis, MILLIS_PER_DAY));
+        if (date.getYear() > 9999) {
+            return new AsciiString(DateFormatter.format(new Date(millis)));
         }
         // Each value that is read needs its date, and a general formatter takes several times as long.
-        char[] text = "Www, DD Mmm YYYY hh:mm:ss GMT".toCharArray();
-        int day = 3 * (time.getDayOfWeek().getValue() - 1);
-        int month = 3 * (time.getMonthValue() - 1);
-        "MonTueWedThuFriSatSun".getChars(day, day + 3, text, 0);
-        "JanFebMarAprMayJunJulAugSepOctNovDec".getChars(month, month + 3, text, 8);
-        twoDigits(time.getDayOfMonth(), text, 5);
-        twoDigits(time.getYear() / 100, text, 12);
-        twoDigits(time.getYear() % 100, text, 14);
-        twoDigits(time.getHour(), text, 17);
-        twoDigits(time.getMinute(), text, 20);
-        twoDigits(time.getSecond(), text, 23);
-        return new String(text);
+        byte[] text = "Www, DD Mmm YYYY hh:mm:ss GMT".getBytes(StandardCharsets.ISO_8859_1);
+        int seconds = Math.floorMod(millis, MILLIS_PER_DAY) / 1_000;
+        threeLetters("MonTueWedThuFriSatSun", date.getDayOfWeek().getValue(), text, 0);
+        twoDigits(date.getDayOfMonth(), text, 5);
+        threeLetters("JanFebMarAprMayJunJulAugSepOctNovDec", date.getMonthValue(), text, 8);
+        twoDigits(date.getYear() / 100, text, 12);
+        twoDigits(date.getYear() % 100, text, 14);
+        twoDigits(seconds / 3_600, text, 17);
+        twoDigits(seconds / 60 % 60, text, 20);
+        twoDigits(seconds % 60, text, 23);
+        return new AsciiString(text, false);
     }
 
-    private static void twoDigits(int number, char[] text, int at) {
-        text[at] = (char) ('0' + number / 10);
-        text[at + 1] = (char) ('0' + number % 10);
+    /** @param number of the name, from 1 */
+    private static void threeLetters(String names, int number, byte[] text, int at) {
+        for (int i = 0; i < 3; i++) {
+            text[at + i] = (byte) names.charAt(3 * (number - 1) + i);
+        }
+    }
+
+    private static void twoDigits(int number, byte[] text, int at) {
+        text[at] = (byte) ('0' + number / 10);
+        text[at + 1] = (byte) ('0' + number % 10);
     }
 
     static AsciiString now() {
         long millis = System.currentTimeMillis();
         Second second = latest;
         if (second.number() != millis / 1_000) {
-            second = new Second(millis / 1_000, new AsciiString(of(millis)));
+            second = new Second(millis / 1_000, of(millis));
             latest = second;
         }
         return second.text();

@@ -162,7 +162,9 @@ public record KeyPath(
                 throw ProblemKind.KEY_TOO_LONG.exception(
                         "the " + what + " has " + size + " bytes; at most " + maxBytes + " are allowed");
             }
-            return new Segment(Bytes.of(Arrays.copyOf(bytes, size)), normalised && !isDotSegment(bytes, size));
+            return new Segment(
+                    Bytes.of(size == bytes.length ? bytes : Arrays.copyOf(bytes, size)),
+                    normalised && !isDotSegment(bytes, size));
         }
     }
 

@@ -1,8 +1,10 @@
 package dev.gramme.http;
 
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +29,7 @@ final class OperationMeters {
 
     OperationMeters(String metric, String operation, MeterRegistry registry) {
         this.operation = operation;
-        this.timer = Timer.builder(metric)
+        Timer latency = Timer.builder(metric)
                 .description("Time from receiving a request's headers until the response is ready or the client"
                         + " disconnects")
                 .tag("operation", operation)
@@ -35,17 +37,32 @@ final class OperationMeters {
                         .mapToObj(micros -> Duration.ofNanos(micros * 1_000))
                         .toArray(Duration[]::new))
                 .register(registry);
+        MeterRegistry backing = backing(registry);
+        this.timer = backing.timer(latency.getId().getName(), latency.getId().getTags());
         this.abandoned = Counter.builder(metric + ".abandoned")
                 .description("Requests whose clients disconnected after waiting for over a second")
                 .tag("operation", operation)
                 .register(registry);
         for (Reply.Ending ending : Reply.Ending.values()) {
-            endings[ending.ordinal()] = Counter.builder(metric + ".endings")
+            Meter.Id id = Counter.builder(metric + ".endings")
                     .description("Answered requests by operation and result")
                     .tag("operation", operation)
                     .tag("ending", ending.name().toLowerCase(Locale.ROOT))
-                    .register(registry);
+                    .register(registry)
+                    .getId();
+            endings[ending.ordinal()] = backing.counter(id.getName(), id.getTags());
         }
+    }
+
+    /**
+     * Returns the registry that keeps the values. The meters of a composite only pass each value on, for which they
+     * iterate over a map. With a single registry behind them, its meters can be used directly.
+     */
+    private static MeterRegistry backing(MeterRegistry registry) {
+        return registry instanceof CompositeMeterRegistry composite
+                        && composite.getRegistries().size() == 1
+                ? backing(composite.getRegistries().iterator().next())
+                : registry;
     }
 
     String operation() {

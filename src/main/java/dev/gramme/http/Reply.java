@@ -4,7 +4,9 @@ import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.runtime.failures.Explained;
 import io.netty.buffer.Unpooled;
 import io.netty.util.AsciiString;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
@@ -34,6 +36,8 @@ public final class Reply {
     /** The header of an answer that rests on a read which no owner of the key has confirmed. */
     public static final String UNCONFIRMED = "Gramme-Unconfirmed";
 
+    private static final AsciiString CONTENT_TYPE = AsciiString.cached(HttpHeaders.CONTENT_TYPE);
+    private static final AsciiString CONTENT_LENGTH = latin1(HttpHeaders.CONTENT_LENGTH);
     private static final AsciiString POLICY = latin1("Content-Security-Policy");
     private static final AsciiString SANDBOX = latin1("sandbox");
     private static final AsciiString TYPE_OPTIONS = latin1("X-Content-Type-Options");
@@ -43,7 +47,7 @@ public final class Reply {
     private final Ending ending;
     private final @Nullable Explained failure;
     /** Names and values, alternating. */
-    private final List<String> headers = new ArrayList<>(16);
+    private final List<CharSequence> headers = new ArrayList<>(12);
 
     private @Nullable Chunks body;
     /** Sends a large body, and counts its memory until the client has taken it; null for a small body. */
@@ -95,8 +99,11 @@ public final class Reply {
                 .header(HttpHeaders.CACHE_CONTROL, "no-cache");
     }
 
-    /** Adds a header. Like the other setters, it changes this reply and returns it. */
-    public Reply header(String name, String value) {
+    /**
+     * Adds a header. Like the other setters, it changes this reply and returns it. An {@link AsciiString} is sent as it
+     * is, so the constant parts of frequent answers should have that type.
+     */
+    public Reply header(CharSequence name, CharSequence value) {
         headers.add(name);
         headers.add(value);
         return this;
@@ -114,7 +121,7 @@ public final class Reply {
 
     public Reply body(String contentType, Chunks chunks) {
         this.body = chunks;
-        return header(HttpHeaders.CONTENT_TYPE, contentType);
+        return header(CONTENT_TYPE, contentType);
     }
 
     public Ending ending() {
@@ -133,7 +140,7 @@ public final class Reply {
     /** Calls {@code action} with the name and the value of each header. */
     public void forEachHeader(BiConsumer<String, String> action) {
         for (int i = 0; i < headers.size(); i += 2) {
-            action.accept(headers.get(i), headers.get(i + 1));
+            action.accept(headers.get(i).toString(), headers.get(i + 1).toString());
         }
     }
 
@@ -176,32 +183,48 @@ public final class Reply {
     /** Writes the body to a response whose head is written. Afterwards this reply no longer has a body. */
     public void appendTo(HttpServerResponse response) {
         Runnable next = continuation;
-        Future<Void> sent = send(response, next == null);
+        if (next != null) {
+            send(response).onSuccess(taken -> next.run());
+        } else {
+            end(response);
+        }
         // The connection has its own copy, and the framework keeps this reply until the response has ended.
         body = null;
-        if (next != null) {
-            sent.onSuccess(taken -> next.run());
-        }
     }
 
-    private Future<Void> send(HttpServerResponse response, boolean isLast) {
+    /** Sends the body of a response that stays open. Without a body, the response ends. */
+    private Future<Void> send(HttpServerResponse response) {
         if (body == null) {
             return response.end();
         }
-        if (unsent != null) {
-            return unsent.send(body, response, isLast);
+        return unsent != null ? unsent.send(body, response, /* isLast= */ false) : response.write(buffer(body));
+    }
+
+    private void end(HttpServerResponse response) {
+        // Without a handler, the server creates no promises to report the end of the write.
+        Handler<AsyncResult<Void>> nobody = null;
+        if (body == null) {
+            response.end(nobody);
+        } else if (unsent == null) {
+            response.end(buffer(body), nobody);
+        } else {
+            unsent.send(body, response, /* isLast= */ true);
         }
-        Buffer whole = Buffer.buffer(Unpooled.wrappedBuffer(body.joined()));
-        return isLast ? response.end(whole) : response.write(whole);
+    }
+
+    private static Buffer buffer(Chunks body) {
+        return Buffer.buffer(Unpooled.wrappedBuffer(body.joined()));
     }
 
     private void writeHeadTo(HttpServerResponse response) {
         response.setStatusCode(status);
         MultiMap head = response.headers();
-        forEachHeader((name, value) -> head.add(latin1(name), latin1(value)));
+        for (int i = 0; i < headers.size(); i += 2) {
+            head.add(latin1(headers.get(i)), latin1(headers.get(i + 1)));
+        }
         if (body != null) {
             // Vert.x computes the length from the body, and the answer to a HEAD has none.
-            head.set(latin1(HttpHeaders.CONTENT_LENGTH), Integer.toString(body.size()));
+            head.set(CONTENT_LENGTH, Integer.toString(body.size()));
         }
         if (body != null || status == 304) {
             // A stored page must not run in the console's origin. A 304 also protects a copy that a browser has cached.
@@ -211,8 +234,10 @@ public final class Reply {
     }
 
     /** The server hashes and copies such text in bulk, but a string character by character. */
-    private static AsciiString latin1(String text) {
-        return new AsciiString(text.getBytes(StandardCharsets.ISO_8859_1), false);
+    private static AsciiString latin1(CharSequence text) {
+        return text instanceof AsciiString encoded
+                ? encoded
+                : new AsciiString(text.toString().getBytes(StandardCharsets.ISO_8859_1), false);
     }
 
     /**

@@ -4,10 +4,12 @@ import dev.gramme.http.problem.Problem;
 import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.version.Bytes;
+import io.netty.buffer.UnpooledHeapByteBuf;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.buffer.impl.BufferImpl;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
@@ -40,7 +42,7 @@ public final class RequestBody {
     private final int maxMillis;
     private final ProblemKind tooLarge;
     private final UniEmitter<? super Bytes> emitter;
-    /** Chunks that are not copied yet. Most bodies are copied only once, at their end. */
+    /** Chunks that are not copied yet. Most bodies are copied at most once, at their end. */
     private final List<Buffer> held = new ArrayList<>(1);
 
     /** Begins with the {@link #joinedBytes} that precede the held chunks. */
@@ -186,11 +188,23 @@ public final class RequestBody {
 
     private void complete() {
         if (!done) {
-            join(size);
-            Bytes body = Bytes.of(joined);
+            Bytes body = Bytes.of(wholeBody());
             finish();
             emitter.complete(body);
         }
+    }
+
+    /** The server has copied each chunk to an array that it never uses again, so an only chunk needs no other copy. */
+    private byte[] wholeBody() {
+        if (joinedBytes == 0
+                && held.size() == 1
+                && held.getFirst() instanceof BufferImpl only
+                && only.byteBuf() instanceof UnpooledHeapByteBuf bytes
+                && bytes.array().length == size) {
+            return bytes.array();
+        }
+        join(size);
+        return joined;
     }
 
     private void interrupted(Throwable cause) {

@@ -14,6 +14,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -97,27 +98,7 @@ public class RequestRunner {
 
     /** @param work handles the request; it may throw a {@link ProblemException} or fail later */
     public Uni<Reply> run(MeasuredOperation operation, RoutingContext http, Supplier<Uni<Reply>> work) {
-        RequestTrace trace = RequestTrace.begin(System.nanoTime());
-        BodyMemory.Share share = bodyMemory.open(http);
-        long announced = RequestBody.announcedBytes(http.request());
-        // Reserves the announced size up front, so that a request without room is refused before its body is read. A
-        // body above the whole budget is left to the operation, which refuses it or counts it as it arrives.
-        boolean hasRoom = bodyMemory.isBeyondLimit(announced) || share.takeBody(announced);
-        return measure(operation, trace, http, () -> {
-                    if (!hasRoom) {
-                        RequestBody.discard(http.request());
-                        throw BodyMemory.exhausted();
-                    }
-                    return work.get().invoke(reply -> countUntilSent(reply, share, http));
-                })
-                .onTermination()
-                .invoke((reply, failure, isCancelled) -> {
-                    // A large answer releases the share itself, once the connection has copied it.
-                    if (reply == null || !reply.holdsMemory()) {
-                        share.release();
-                    }
-                })
-                .chain(reply -> pacer.pace(reply, http, share, trace.beganNanos()));
+        return new Request(operation, http).run(work);
     }
 
     /** Runs a request whose answer is JSON that the node has at hand. */
@@ -125,101 +106,135 @@ public class RequestRunner {
         return run(operation, http, () -> Uni.createFrom().item(() -> Reply.json(200, json.get())));
     }
 
-    /** Hands the request's memory over to a large answer, so that it stays counted while the answer is sent. */
-    private void countUntilSent(Reply reply, BodyMemory.Share share, RoutingContext http) {
-        if (reply.size() > BodyMemory.SMALL_BYTES) {
-            // Only the answer to a read may be replaced by a 503. A write has already taken effect.
-            if (http.request().method() == HttpMethod.GET) {
-                share.forReads().requireRoomToSend(reply);
-            }
-            reply.sendAs(new UnsentAnswer(share, http));
-        }
-    }
+    /** One request in flight. It ends exactly once: with its answer, or when its client has left. */
+    private final class Request {
+        private final MeasuredOperation operation;
+        private final RoutingContext http;
+        private final RequestTrace trace = RequestTrace.begin(System.nanoTime());
+        private final BodyMemory.Share share;
+        private final AtomicBoolean hasEnded = new AtomicBoolean();
 
-    /**
-     * Applies the client's rate limits, runs the work, and turns a failure into an answer. Each path calls
-     * {@link #count} exactly once.
-     */
-    private Uni<Reply> measure(
-            MeasuredOperation operation, RequestTrace trace, RoutingContext http, Supplier<Uni<Reply>> work) {
-        Client client = Client.of(http);
-        if (client != null) {
+        /** Null unless {@link Client#begin} has succeeded for this request. */
+        private @Nullable Client client;
+
+        Request(MeasuredOperation operation, RoutingContext http) {
+            this.operation = operation;
+            this.http = http;
+            this.share = bodyMemory.open(http);
+        }
+
+        Uni<Reply> run(Supplier<Uni<Reply>> work) {
+            Client sender = Client.of(http);
+            if (sender != null) {
+                try {
+                    sender.begin(trace.beganNanos());
+                } catch (ProblemException limited) {
+                    logRefusal(limited);
+                    RequestBody.discard(http.request());
+                    return answer(ProblemReply.of(limited, KeyPathFilter.uri(http)));
+                }
+                client = sender;
+            }
+            Uni<Reply> replies;
             try {
-                client.begin(trace.beganNanos());
-            } catch (ProblemException e) {
-                auditLog.logRefusal(
-                        http, e.problem().kind().status(), e.problem().detail());
+                reserveBody();
+                replies = work.get();
+            } catch (RuntimeException e) {
+                return answer(failed(e));
+            }
+            return replies.onItemOrFailure()
+                    .transformToUni(
+                            (reply, failure) -> answer(failure == null ? countedUntilSent(reply) : failed(failure)))
+                    .onCancellation()
+                    .invoke(() -> end(/* reply= */ null));
+        }
+
+        /**
+         * Reserves the announced size up front, so that a request without room is refused before its body is read. A
+         * body above the whole budget is left to the operation, which refuses it or counts it as it arrives.
+         */
+        private void reserveBody() {
+            long announced = RequestBody.announcedBytes(http.request());
+            if (announced > 0 && !bodyMemory.isBeyondLimit(announced) && !share.takeBody(announced)) {
                 RequestBody.discard(http.request());
-                return Uni.createFrom()
-                        .item(ended(operation, trace, http, null, ProblemReply.of(e, KeyPathFilter.uri(http))));
+                throw BodyMemory.exhausted();
             }
         }
-        Uni<Reply> replies;
-        try {
-            replies = work.get();
-        } catch (RuntimeException e) {
-            return Uni.createFrom().item(ended(operation, trace, http, client, failed(http, e)));
-        }
-        return replies.onCancellation()
-                .invoke(() -> count(operation, trace, http, client, /* reply= */ null))
-                .onItemOrFailure()
-                .transform((reply, failure) ->
-                        ended(operation, trace, http, client, failure == null ? reply : failed(http, failure)));
-    }
 
-    /**
-     * Turns a failure into an answer. It also logs a missing permission that the access filter could not detect, as for
-     * the prefix of a listing.
-     */
-    private Reply failed(RoutingContext http, Throwable failure) {
-        if (failure instanceof ProblemException refusal && refusal.problem().kind() == ProblemKind.RIGHT_MISSING) {
+        /**
+         * Hands the request's memory over to a large answer, so that it stays counted while the answer is sent. Returns
+         * a refusal instead if there is no room.
+         */
+        private Reply countedUntilSent(Reply reply) {
+            try {
+                if (reply.size() > BodyMemory.SMALL_BYTES) {
+                    // Only the answer to a read may be replaced by a 503. A write has already taken effect.
+                    if (http.request().method() == HttpMethod.GET) {
+                        share.forReads().requireRoomToSend(reply);
+                    }
+                    reply.sendAs(new UnsentAnswer(share, http));
+                }
+                return reply;
+            } catch (RuntimeException e) {
+                return failed(e);
+            }
+        }
+
+        /**
+         * Turns a failure into an answer. It also logs a missing permission that the access filter could not detect, as
+         * for the prefix of a listing.
+         */
+        private Reply failed(Throwable failure) {
+            if (failure instanceof ProblemException refusal && refusal.problem().kind() == ProblemKind.RIGHT_MISSING) {
+                logRefusal(refusal);
+            }
+            return ProblemReply.of(failure, KeyPathFilter.uri(http));
+        }
+
+        private void logRefusal(ProblemException refusal) {
             auditLog.logRefusal(
                     http, refusal.problem().kind().status(), refusal.problem().detail());
         }
-        return ProblemReply.of(failure, KeyPathFilter.uri(http));
-    }
 
-    /**
-     * Records the end of a request in the metrics, the trace and the client's rate limits.
-     *
-     * @param client null unless {@link Client#begin} has succeeded for this request
-     * @param reply null if the client has closed its connection before the answer
-     */
-    private void count(
-            MeasuredOperation operation,
-            RequestTrace trace,
-            RoutingContext http,
-            @Nullable Client client,
-            @Nullable Reply reply) {
-        long now = System.nanoTime();
-        if (client != null) {
-            client.end(http.request().bytesRead() + (reply == null ? 0 : reply.size()), now);
+        private Uni<Reply> answer(Reply reply) {
+            if (http.request().method() == HttpMethod.HEAD) {
+                http.addHeadersEndHandler(ended -> reply.replaceHeadOf(http.response()));
+            }
+            end(reply);
+            return pacer.pace(reply, http, share, trace.beganNanos());
         }
-        OperationMeters measured = meters[operation.ordinal()];
-        measured.record(now - trace.beganNanos(), reply);
-        if (operation == MeasuredOperation.DYNAMODB && http.get(DYNAMODB_METERS) instanceof OperationMeters own) {
-            own.record(now - trace.beganNanos(), reply);
-            measured = own;
-        }
-        outcomes.requestEnded(operation, http, trace, reply, now - trace.beganNanos());
-        if (reply == null) {
-            trace.abandoned(now);
-        }
-        int status = reply == null ? 0 : reply.status();
-        String traceId = spans.record(http.request(), measured.operation(), status, trace, now);
-        trace.end(measured.operation(), status, traceId, now);
-    }
 
-    private Reply ended(
-            MeasuredOperation operation,
-            RequestTrace trace,
-            RoutingContext http,
-            @Nullable Client client,
-            Reply reply) {
-        if (http.request().method() == HttpMethod.HEAD) {
-            http.addHeadersEndHandler(ended -> reply.replaceHeadOf(http.response()));
+        /** @param reply null if the client has closed its connection before the answer */
+        private void end(@Nullable Reply reply) {
+            if (hasEnded.getAndSet(true)) {
+                return;
+            }
+            // A large answer releases the share itself, once the connection has copied it.
+            if (reply == null || !reply.holdsMemory()) {
+                share.release();
+            }
+            count(reply);
         }
-        count(operation, trace, http, client, reply);
-        return reply;
+
+        /** Records the end of the request in the metrics, the trace and the client's rate limits. */
+        private void count(@Nullable Reply reply) {
+            long now = System.nanoTime();
+            if (client != null) {
+                client.end(http.request().bytesRead() + (reply == null ? 0 : reply.size()), now);
+            }
+            OperationMeters measured = meters[operation.ordinal()];
+            measured.record(now - trace.beganNanos(), reply);
+            if (operation == MeasuredOperation.DYNAMODB && http.get(DYNAMODB_METERS) instanceof OperationMeters own) {
+                own.record(now - trace.beganNanos(), reply);
+                measured = own;
+            }
+            outcomes.requestEnded(operation, http, trace, reply, now - trace.beganNanos());
+            if (reply == null) {
+                trace.abandoned(now);
+            }
+            int status = reply == null ? 0 : reply.status();
+            String traceId = spans.record(http.request(), measured.operation(), status, trace, now);
+            trace.end(measured.operation(), status, traceId, now);
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.runtime.beans.Buckets;
@@ -14,19 +15,19 @@ import dev.gramme.runtime.beans.VectorClocks;
  * may send the token to any of them during a rolling upgrade.
  */
 final class ContextTokens implements VectorClocks {
-    private final ContextToken token;
+    private final ThreadLocal<ContextToken> token;
     private final RingAdmin ring;
     private final Buckets buckets;
 
-    ContextTokens(ContextToken token, RingAdmin ring, Buckets buckets) {
-        this.token = token;
+    ContextTokens(Bytes[] clusterKeys, RingAdmin ring, Buckets buckets) {
+        this.token = ThreadLocal.withInitial(() -> new ContextToken(clusterKeys));
         this.ring = ring;
         this.buckets = buckets;
     }
 
     @Override
     public String encode(Key key, ClientContext context) {
-        return token.forMembers(ring.view().newestFormatOfAll()).encode(key, context);
+        return token.get().forMembers(ring.view().newestFormatOfAll()).encode(key, context);
     }
 
     @Override
@@ -36,6 +37,6 @@ final class ContextTokens implements VectorClocks {
 
     @Override
     public ClientContext decode(Key key, String encoded) {
-        return token.decode(key, encoded);
+        return token.get().decode(key, encoded);
     }
 }

@@ -2,7 +2,6 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
@@ -146,8 +145,7 @@ final class RunningNode {
     }
 
     VectorClocks vectorClocks() {
-        return new ContextTokens(
-                new ContextToken(parts.settings.clusterKeys().toArray(Bytes[]::new)), parts.control, buckets());
+        return new ContextTokens(parts.settings.clusterKeys().toArray(Bytes[]::new), parts.control, buckets());
     }
 
     TransactionCoordinator transactions() {

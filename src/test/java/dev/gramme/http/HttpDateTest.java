@@ -12,6 +12,8 @@ class HttpDateTest {
     void dates_are_written_as_netty_writes_them() {
         new Random(1)
                 .longs(2_000, 0, 1L << 48)
-                .forEach(millis -> assertEquals(DateFormatter.format(new Date(millis)), HttpDate.of(millis)));
+                .forEach(millis -> assertEquals(
+                        DateFormatter.format(new Date(millis)),
+                        HttpDate.of(millis).toString()));
     }
 }

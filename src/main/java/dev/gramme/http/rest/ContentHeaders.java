@@ -182,7 +182,7 @@ public final class ContentHeaders {
         }
     }
 
-    public static String httpDate(long time) {
+    public static CharSequence httpDate(long time) {
         return HttpDate.of(HybridLogicalClock.millis(time));
     }
 }

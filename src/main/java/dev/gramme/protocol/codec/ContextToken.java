@@ -42,7 +42,7 @@ import javax.crypto.Mac;
  * <p>A token has format 2 only if its context has dots beyond the vector, and format 3 only if these form long ranges.
  * It has format 4 only if the read has hidden expired content of a document.
  *
- * <p>Immutable and thread-safe: each use clones a keyed {@link Mac} that nothing changes.
+ * <p>Not thread-safe: it reuses its {@link Mac}s and buffers, because new ones would cost more than the signature.
  */
 public final class ContextToken {
     /** The newest format that this version understands. */
@@ -60,28 +60,31 @@ public final class ContextToken {
     private static final int MAC_BYTES = 16;
     private static final int CHECKSUM_BYTES = 4;
 
-    /** One for each cluster key: initialised with it, and only cloned. */
-    private final List<Mac> prototypes;
+    private static final Base64.Encoder BASE64 = Base64.getUrlEncoder().withoutPadding();
+
+    /** One for each cluster key. */
+    private final List<Mac> macs;
     /** The newest format of the tokens that this object creates. */
     private final int newest;
+
+    private final ByteWriter payload = new ByteWriter(64);
+    private final ByteWriter scratch = new ByteWriter(96);
 
     /**
      * @param clusterKeys the secrets that all nodes of the cluster share. The first one authenticates new tokens.
      *     Tokens of the others are accepted too, while an operator replaces the key
      */
     public ContextToken(Bytes... clusterKeys) {
-        this(Arrays.stream(clusterKeys).map(ContextToken::keyed).toList(), FORMAT);
+        this(
+                Arrays.stream(clusterKeys)
+                        .map(key -> Hashes.hmacSha256(key.array()))
+                        .toList(),
+                FORMAT);
     }
 
-    private ContextToken(List<Mac> prototypes, int newest) {
-        this.prototypes = prototypes;
+    private ContextToken(List<Mac> macs, int newest) {
+        this.macs = macs;
         this.newest = newest;
-    }
-
-    private static Mac keyed(Bytes clusterKey) {
-        Mac mac = Hashes.hmacSha256(clusterKey.array());
-        mac.update(new byte[0]); // Hashes the padded key now, and not in each clone.
-        return mac;
     }
 
     /**
@@ -92,9 +95,9 @@ public final class ContextToken {
      */
     public ContextToken forMembers(int understood) {
         if (understood >= Formats.RANGES) {
-            return understood >= Formats.EXPIRED_READS ? this : new ContextToken(prototypes, FORMAT_OF_RANGES);
+            return understood >= Formats.EXPIRED_READS ? this : new ContextToken(macs, FORMAT_OF_RANGES);
         }
-        return new ContextToken(prototypes, understood >= Formats.DOTS ? FORMAT_OF_DOTS : FORMAT_OF_VECTORS);
+        return new ContextToken(macs, understood >= Formats.DOTS ? FORMAT_OF_DOTS : FORMAT_OF_VECTORS);
     }
 
     public String encode(Key key, ClientContext context) {
@@ -105,7 +108,7 @@ public final class ContextToken {
         };
         CausalContext unexpired = newest == FORMAT ? context.unexpired() : null;
         int format = unexpired == null ? formatOf(seen) : FORMAT;
-        ByteWriter payload = new ByteWriter(48 + 18 * seen.size());
+        payload.clear();
         ContextCodec.writeContext(payload, seen);
         if (format == FORMAT_OF_DOTS) {
             ContextCodec.writeDots(payload, seen);
@@ -119,12 +122,10 @@ public final class ContextToken {
             ContextCodec.writeRanges(payload, unexpired);
         }
 
-        ByteWriter token = new ByteWriter(payload.size() + 8 + CHECKSUM_BYTES + MAC_BYTES);
-        token.u8(format).count(payload.size()).raw(payload.array(), 0, payload.size());
-        token.int32(Hashes.crc32c(token.array(), token.size()));
-        token.raw(mac(prototypes.getFirst(), format, key, payload.array(), 0, payload.size()), 0, MAC_BYTES);
-        byte[] exact = Arrays.copyOf(token.array(), token.size());
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(exact);
+        byte[] signature = sign(macs.getFirst(), format, key, payload.array(), 0, payload.size());
+        ByteWriter token = scratch.clear().u8(format).count(payload.size()).raw(payload.array(), 0, payload.size());
+        token.int32(Hashes.crc32c(token.array(), token.size())).raw(signature, 0, MAC_BYTES);
+        return BASE64.encodeToString(Arrays.copyOf(token.array(), token.size()));
     }
 
     private static int formatOf(CausalContext seen) {
@@ -178,8 +179,8 @@ public final class ContextToken {
         boolean isIntact =
                 new ByteReader(bytes, payloadEnd, CHECKSUM_BYTES).int32("checksum") == Hashes.crc32c(bytes, payloadEnd);
         boolean isAuthentic = false;
-        for (Mac prototype : prototypes) {
-            byte[] expected = mac(prototype, format, key, bytes, payloadStart, payloadEnd - payloadStart);
+        for (Mac mac : macs) {
+            byte[] expected = sign(mac, format, key, bytes, payloadStart, payloadEnd - payloadStart);
             // In constant time, so that the time does not reveal how much of a guess is right.
             isAuthentic |= MessageDigest.isEqual(Arrays.copyOf(expected, MAC_BYTES), found);
         }
@@ -207,24 +208,12 @@ public final class ContextToken {
         return new ClientContext(seen, time, fastest, unexpired);
     }
 
-    private static byte[] mac(Mac prototype, int format, Key key, byte[] array, int offset, int length) {
-        Mac mac = cloneOf(prototype);
-        mac.update((byte) format);
-        mac.update(key.bucket().getBytes(StandardCharsets.UTF_8));
+    private byte[] sign(Mac mac, int format, Key key, byte[] array, int offset, int length) {
+        byte[] bucket = key.bucket().getBytes(StandardCharsets.UTF_8);
         byte[] name = key.encodedName().array();
-        byte marker = key.isRecord() ? (byte) Key.RECORD_MARKER : 0;
-        int size = name.length;
-        mac.update(new byte[] {marker, (byte) (size >>> 24), (byte) (size >>> 16), (byte) (size >>> 8), (byte) size});
-        mac.update(name);
-        mac.update(array, offset, length);
+        scratch.clear().u8(format).raw(bucket, 0, bucket.length).u8(key.isRecord() ? Key.RECORD_MARKER : 0);
+        scratch.int32(name.length).raw(name, 0, name.length).raw(array, offset, length);
+        mac.update(scratch.array(), 0, scratch.size());
         return mac.doFinal();
-    }
-
-    private static Mac cloneOf(Mac mac) {
-        try {
-            return (Mac) mac.clone();
-        } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("this Java platform's HMAC can't be cloned", e);
-        }
     }
 }

@@ -3,9 +3,8 @@ package dev.gramme.runtime.loops;
 import dev.gramme.transport.Burst;
 import io.vertx.core.Context;
 import io.vertx.core.impl.ContextInternal;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +15,20 @@ import org.jspecify.annotations.Nullable;
 final class RequestTasks implements Executor {
     private final ContextInternal context;
 
-    /** Null unless a task is queued at the event loop. */
-    private @Nullable List<Runnable> waiting;
+    /** The step that was added last; null unless a task is queued at the event loop. */
+    private final AtomicReference<@Nullable Step> latest = new AtomicReference<>();
+
+    /** A list without a lock, because a native executable allocates a monitor for each object that is locked. */
+    private static final class Step {
+        private final Runnable work;
+
+        /** While the step waits, the one before it. When the steps are run, the one after it. */
+        private @Nullable Step link;
+
+        Step(Runnable work) {
+            this.work = work;
+        }
+    }
 
     private RequestTasks(ContextInternal context) {
         this.context = context;
@@ -40,32 +51,39 @@ final class RequestTasks implements Executor {
     }
 
     @Override
-    public void execute(Runnable step) {
-        List<Runnable> steps;
-        synchronized (this) {
-            if (waiting != null) {
-                waiting.add(step);
-                return;
-            }
-            steps = new ArrayList<>();
-            steps.add(step);
-            waiting = steps;
+    public void execute(Runnable work) {
+        Step step = new Step(work);
+        Step before;
+        do {
+            before = latest.get();
+            step.link = before;
+        } while (!latest.compareAndSet(before, step));
+        if (before == null) {
+            Burst.atEnd(() -> context.runOnContext(ignored -> Burst.run(this::runWaiting)));
         }
-        Burst.atEnd(() -> context.runOnContext(ignored -> Burst.run(() -> run(steps))));
     }
 
     /** Steps that arrive meanwhile get a new task, so that other requests have their turn. */
-    private void run(List<Runnable> steps) {
-        synchronized (this) {
-            waiting = null;
-        }
-        for (int i = 0; i < steps.size(); i++) {
+    private void runWaiting() {
+        // Nothing else refers to a step, because it may hold a large value whose reservation ends with it.
+        for (Step step = takeInOrder(); step != null; step = step.link) {
             try {
-                // A step may hold a large value, whose reservation ends with it.
-                steps.set(i, () -> {}).run();
+                step.work.run();
             } catch (RuntimeException | Error e) {
                 context.reportException(e);
             }
         }
+    }
+
+    private @Nullable Step takeInOrder() {
+        Step first = null;
+        Step step = latest.getAndSet(null);
+        while (step != null) {
+            Step before = step.link;
+            step.link = first;
+            first = step;
+            step = before;
+        }
+        return first;
     }
 }

@@ -49,8 +49,8 @@ final class WaitObserver {
     /** The time of the last tick, or the time since which clients wait if that is later. */
     private long tickedNanos;
 
-    /** The wait that the current event ends; null if it does not tell. */
-    private @Nullable Wait endedWait;
+    /** The event that the plane handles or has handled last; null while no client waits. */
+    private @Nullable DataEvent current;
 
     /**
      * When the loop could have begun the current event. A request's time up to here is charged to what it waited for,
@@ -83,6 +83,7 @@ final class WaitObserver {
     /** The last client has its answer. */
     void allAnswered() {
         isWatching = false;
+        current = null;
     }
 
     /** Must be called before the plane handles the event. */
@@ -99,7 +100,7 @@ final class WaitObserver {
         nowNanos = now;
         // The earlier of the two: an overdue tick shows that the loop was held up even before the event was queued.
         readyNanos = heldUpNanos - queuedNanos < 0 ? heldUpNanos : queuedNanos;
-        endedWait = waitEndedBy(event);
+        current = event;
         if (event instanceof DataEvent.Tick) {
             // Ticks jump the queue, in which the reply that a request seems to wait for may already lie.
             hasBacklog &= !wasIdle;
@@ -117,7 +118,8 @@ final class WaitObserver {
         }
     }
 
-    private static @Nullable Wait waitEndedBy(DataEvent event) {
+    /** Returns null if the event does not tell. */
+    private static @Nullable Wait waitEndedBy(@Nullable DataEvent event) {
         if (event instanceof DataEvent.Received received) {
             return Wait.forReplica(received.from());
         }
@@ -164,7 +166,8 @@ final class WaitObserver {
         if (outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.LOCKED) {
             attribute(request, Wait.LOCK);
         } else {
-            attribute(request, endedWait == null ? request.lastWait() : endedWait);
+            Wait ended = waitEndedBy(current);
+            attribute(request, ended == null ? request.lastWait() : ended);
         }
     }
 

@@ -26,8 +26,21 @@ public final class RequestTrace {
     /** @param nanos the sum of all times that the request has waited for this since {@code firstNanos} */
     public record Waited(Wait cause, long firstNanos, long nanos) {}
 
+    /** A {@link Waited} that still grows. */
+    private static final class Sum {
+        private final Wait cause;
+        private final long firstNanos;
+        private long nanos;
+
+        Sum(Wait cause, long firstNanos, long nanos) {
+            this.cause = cause;
+            this.firstNanos = firstNanos;
+            this.nanos = nanos;
+        }
+    }
+
     private final long beganNanos;
-    private final List<Waited> waits = new ArrayList<>(3);
+    private final List<Sum> waits = new ArrayList<>(3);
     private long accountedUntilNanos;
     private @Nullable NodeTraffic node;
     private @Nullable Target target;
@@ -76,14 +89,16 @@ public final class RequestTrace {
         }
         accountedUntilNanos = untilNanos;
         for (int i = 0; i < waits.size(); i++) {
-            Waited earlier = waits.get(i);
-            if (earlier.cause.kind() == cause.kind() && earlier.cause.nodes().equals(cause.nodes())) {
-                waits.set(i, new Waited(cause, earlier.firstNanos, earlier.nanos + nanos));
+            Sum earlier = waits.get(i);
+            if (earlier.cause.kind() == cause.kind()
+                    && (cause.kind() != Wait.Kind.REPLICA
+                            || earlier.cause.nodes().equals(cause.nodes()))) {
+                earlier.nanos += nanos;
                 return;
             }
         }
         if (waits.size() < MAX_WAITS) {
-            waits.add(new Waited(cause, untilNanos - nanos, nanos));
+            waits.add(new Sum(cause, untilNanos - nanos, nanos));
         }
     }
 
@@ -103,7 +118,9 @@ public final class RequestTrace {
 
     /** Returns the waits so far, in the order in which they first began. */
     public synchronized List<Waited> waits() {
-        return List.copyOf(waits);
+        return waits.stream()
+                .map(sum -> new Waited(sum.cause, sum.firstNanos, sum.nanos))
+                .toList();
     }
 
     /** Returns the name of the table, or else of the bucket; null if the request has used none. */
@@ -121,7 +138,7 @@ public final class RequestTrace {
     public synchronized void end(String operation, int status, @Nullable String traceId, long nowNanos) {
         long nanos = nowNanos - beganNanos;
         if (node != null && target != null && node.slowLog().isSlow(nanos)) {
-            List<Waited> all = new ArrayList<>(waits);
+            List<Waited> all = new ArrayList<>(waits());
             long otherNanos = nanos - all.stream().mapToLong(Waited::nanos).sum();
             all.add(new Waited(Wait.OTHER, beganNanos, Math.max(0, otherNanos)));
             all.sort(Comparator.comparingLong(Waited::nanos).reversed());

@@ -112,7 +112,7 @@ final class KeyRequests {
         if (Bucket.hasDocuments(key)) {
             return List.of(new Operation.Value(answer.body(), Operation.UNKNOWN_DOT, 0));
         }
-        long time = tokens.decode(key, answer.context()).time();
+        long time = decode(key, answer.context()).time();
         if (answer.status() == 200) {
             return List.of(new Operation.Value(nameOf(answer.body()), dotOfTag(answer.etag()), time));
         }
@@ -165,8 +165,12 @@ final class KeyRequests {
             CausalContext unknown = CausalContext.of(Operation.UNKNOWN_DOT);
             return new PutOutcome.Written(Operation.UNKNOWN_DOT, 0, unknown, answer.asked(), QUORUM, 0, 0, 0);
         }
-        ClientContext context = tokens.decode(key, answer.context());
+        ClientContext context = decode(key, answer.context());
         return new PutOutcome.Written(
                 dotOfTag(answer.etag()), context.time(), context.seen(), answer.asked(), QUORUM, 0, 1, 0);
+    }
+
+    private synchronized ClientContext decode(Key key, String token) {
+        return tokens.decode(key, token);
     }
 }

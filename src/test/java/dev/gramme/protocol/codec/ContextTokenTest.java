@@ -1,5 +1,6 @@
 package dev.gramme.protocol.codec;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,6 +14,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import dev.gramme.testing.Allocations;
 import java.util.Base64;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -56,6 +58,11 @@ class ContextTokenTest {
         assertEquals(
                 tokens.encode(KEY, CONTEXT),
                 tokens.forMembers(Formats.EXPIRED_READS - 1).encode(KEY, notFound));
+    }
+
+    @Test
+    void encoding_allocates_little_more_than_the_token() {
+        assertThat(Allocations.leastBytesOf(() -> tokens.encode(KEY, CONTEXT))).isLessThan(700);
     }
 
     @Test

@@ -24,6 +24,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.VectorClocks;
+import io.netty.util.AsciiString;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.json.Json;
 import java.nio.charset.StandardCharsets;
@@ -44,7 +45,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KvReplies {
     static final String SIBLINGS = "Gramme-Siblings";
-    static final String ETAG = "ETag";
+    static final AsciiString ETAG = AsciiString.cached("ETag");
+
+    private static final AsciiString CONTEXT = AsciiString.cached(ContextHeader.NAME);
+    private static final AsciiString LAST_MODIFIED = AsciiString.cached("Last-Modified");
+    private static final AsciiString CACHE_CONTROL = AsciiString.cached("Cache-Control");
+    private static final AsciiString NO_CACHE = AsciiString.cached("no-cache");
+    private static final AsciiString VARY = AsciiString.cached("Vary");
+    private static final AsciiString ACCEPT = AsciiString.cached("Accept");
 
     /** Refuses a request that can't rely on an unconfirmed read. */
     static final Problem NO_OWNER = ProblemReply.of(Failure.UNAVAILABLE, GetOutcome.UNCONFIRMED.detail())
@@ -91,9 +99,9 @@ public final class KvReplies {
         String context = ContextHeader.encode(read, request.key(), contexts);
         // A 304 can't remove a stored header, so a cache would keep the mark of an unconfirmed read after later ones.
         return found(read, shown, context, request)
-                .header(ContextHeader.NAME, context)
-                .header("Cache-Control", read.isConfirmed() ? "no-cache" : "no-store")
-                .header("Vary", "Accept");
+                .header(CONTEXT, context)
+                .header(CACHE_CONTROL, read.isConfirmed() ? NO_CACHE : "no-store")
+                .header(VARY, ACCEPT);
     }
 
     /**
@@ -134,7 +142,7 @@ public final class KvReplies {
             reply.header(SIBLINGS, Integer.toString(siblings.size()));
         }
         return reply.header(ETAG, tag)
-                .header("Last-Modified", ContentHeaders.httpDate(only == null ? shown.latestTime() : only.time()));
+                .header(LAST_MODIFIED, ContentHeaders.httpDate(only == null ? shown.latestTime() : only.time()));
     }
 
     private static EntityTag.Form form(ReadRequest request) {
@@ -187,7 +195,7 @@ public final class KvReplies {
         boolean expired =
                 read.visible().siblings().size() < read.versions().siblings().size();
         Problem gone = Problem.of(ProblemKind.KEY_NOT_FOUND, (expired ? "expired: " : "deleted: ") + key);
-        return ProblemReply.of(gone, uri, flags).header(ContextHeader.NAME, ContextHeader.encode(read, key, contexts));
+        return ProblemReply.of(gone, uri, flags).header(CONTEXT, ContextHeader.encode(read, key, contexts));
     }
 
     /**
@@ -201,8 +209,7 @@ public final class KvReplies {
             case GetOutcome.Read read ->
                 read.visible().values().isEmpty()
                         ? absent(read, key, uri, contexts)
-                        : Reply.of(204, Reply.Ending.OK)
-                                .header(ContextHeader.NAME, ContextHeader.encode(read, key, contexts));
+                        : Reply.of(204, Reply.Ending.OK).header(CONTEXT, ContextHeader.encode(read, key, contexts));
         };
     }
 
@@ -305,7 +312,7 @@ public final class KvReplies {
 
     private static Reply written(PutOutcome.Written written, Key key, VectorClocks contexts, Reply done) {
         ClientContext seen = new ClientContext(written.context(), written.time(), written.coordinator());
-        done.header(ContextHeader.NAME, ContextHeader.encode(seen, written.dot(), key, contexts));
+        done.header(CONTEXT, ContextHeader.encode(seen, written.dot(), key, contexts));
         ContentHeaders.expires(done, written.expiresMillis());
         if (written.siblings() > 1) {
             // No ETag: that of the next read depends on the other siblings too, whose dots are not known here.

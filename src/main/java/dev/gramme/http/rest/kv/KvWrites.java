@@ -83,10 +83,8 @@ public final class KvWrites {
             Bytes idempotencyKey,
             Supplier<Uni<Bytes>> body,
             Reply done) {
-        return KvReplies.withoutReason(
-                putValue(request, requestContext, idempotencyKey, body, done),
-                request,
-                documents.canPatch(request.key()));
+        Uni<Reply> reply = putValue(request, requestContext, idempotencyKey, body, done);
+        return request.mayRead() ? reply : KvReplies.withoutReason(reply, request, documents.canPatch(request.key()));
     }
 
     private Uni<Reply> putValue(
@@ -133,10 +131,10 @@ public final class KvWrites {
                 return write(conditions, request, requestContext, done).putIfHolds(command);
             }
             if (conditions.isEmpty()) {
-                return requestContext
-                        .put(command)
-                        .map(outcome -> request.mayRead() ? outcome : KvReplies.withoutOthers(outcome, command))
-                        .map(outcome -> KvReplies.of(outcome, command, request.uri(), contexts, done));
+                return requestContext.put(command).map(outcome -> {
+                    PutOutcome shown = request.mayRead() ? outcome : KvReplies.withoutOthers(outcome, command);
+                    return KvReplies.of(shown, command, request.uri(), contexts, done);
+                });
             }
             ConditionalWrite write = write(conditions, request, requestContext, done);
             return write.check(command, write::put);

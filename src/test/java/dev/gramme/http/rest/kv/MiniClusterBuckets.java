@@ -89,7 +89,7 @@ public final class MiniClusterBuckets implements Buckets, VectorClocks {
     }
 
     @Override
-    public String encode(Key key, ClientContext context) {
+    public synchronized String encode(Key key, ClientContext context) {
         return tokens.encode(key, context);
     }
 
@@ -99,7 +99,7 @@ public final class MiniClusterBuckets implements Buckets, VectorClocks {
     }
 
     @Override
-    public ClientContext decode(Key key, String encoded) {
+    public synchronized ClientContext decode(Key key, String encoded) {
         return tokens.decode(key, encoded);
     }
 }

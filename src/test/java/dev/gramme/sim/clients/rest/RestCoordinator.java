@@ -46,7 +46,7 @@ public final class RestCoordinator implements RequestCoordinator, Buckets, Vecto
         Uni.createFrom().emitter(reply -> reply.complete(1)).await().indefinitely();
     }
 
-    private static final ContextToken TOKENS = new ContextToken(Bytes.utf8("the key of a simulated cluster"));
+    private final ContextToken tokens = new ContextToken(Bytes.utf8("the key of a simulated cluster"));
 
     private final SimCluster cluster;
     private final NodeProcess process;
@@ -216,7 +216,7 @@ public final class RestCoordinator implements RequestCoordinator, Buckets, Vecto
 
     @Override
     public String encode(Key key, ClientContext context) {
-        return TOKENS.encode(key, context);
+        return tokens.encode(key, context);
     }
 
     @Override
@@ -226,7 +226,7 @@ public final class RestCoordinator implements RequestCoordinator, Buckets, Vecto
 
     @Override
     public ClientContext decode(Key key, String encoded) {
-        return TOKENS.decode(key, encoded);
+        return tokens.decode(key, encoded);
     }
 
     @Override
