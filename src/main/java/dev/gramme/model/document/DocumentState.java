@@ -428,8 +428,8 @@ public final class DocumentState {
      */
     public static VersionSet resolve(VersionSet state, ConflictPolicy policy, long wallMillis) {
         boolean hasDocument = false;
-        for (Version sibling : state.siblings()) {
-            hasDocument |= policy == ConflictPolicy.MERGE || isDocument(sibling);
+        for (int i = 0; i < state.siblings().size(); i++) {
+            hasDocument |= policy == ConflictPolicy.MERGE || isDocument(state.siblings().get(i));
         }
         if (!hasDocument) {
             return state.resolve(policy);

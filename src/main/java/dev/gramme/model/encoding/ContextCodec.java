@@ -67,6 +67,9 @@ public final class ContextCodec {
     /** Returns {@code vector} with the dots that are read. */
     public static CausalContext readDots(ByteReader in, CausalContext vector) {
         int size = in.items("dots", MIN_ENTRY_BYTES);
+        if (size == 0) {
+            return vector;
+        }
         List<Dot> dots = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
             long actor = in.int64("a dot's actor");

@@ -179,7 +179,14 @@ public final class CausalContext {
 
     /** Adds only {@code dot}. */
     public CausalContext withDot(Dot dot) {
-        return covers(dot) ? this : withRanges(List.of(DotRange.of(dot)));
+        if (covers(dot)) {
+            return this;
+        }
+        // Without other ranges, one that does not touch the vector has nothing to be sorted or joined with.
+        List<DotRange> added = List.of(DotRange.of(dot));
+        return ranges.isEmpty() && dot.counter() > contiguousCounterOf(dot.actor()) + 1
+                ? new CausalContext(actors, counters, added)
+                : withRanges(added);
     }
 
     /** Adds only these dots. */

@@ -28,6 +28,12 @@ final class ConflictRules {
     static VersionSet keepLatest(VersionSet state) {
         List<Version> siblings = state.siblings();
         Version winner = siblings.getFirst();
+        // The usual key has one version, whose write does not count as replaced, so the rest would change nothing.
+        if (siblings.size() == 1
+                && !state.hasResentWrites()
+                && state.replaced().find(winner.content().idempotencyKey()) == null) {
+            return state;
+        }
         for (Version sibling : siblings) {
             winner = sibling.isLaterThan(winner) ? sibling : winner;
         }

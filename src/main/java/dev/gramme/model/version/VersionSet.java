@@ -65,7 +65,8 @@ public record VersionSet(
 
     /** Returns the siblings that are values, not tombstones. */
     public List<Version> values() {
-        for (Version sibling : siblings) {
+        for (int i = 0; i < siblings.size(); i++) {
+            Version sibling = siblings.get(i);
             if (sibling.content().tombstone()) {
                 return siblings.stream()
                         .filter(each -> !each.content().tombstone())
@@ -82,8 +83,8 @@ public record VersionSet(
     /** Returns the highest hybrid logical time among the siblings; 0 if there are none. */
     public long latestTime() {
         long latest = 0;
-        for (Version sibling : siblings) {
-            latest = Math.max(latest, sibling.time());
+        for (int i = 0; i < siblings.size(); i++) {
+            latest = Math.max(latest, siblings.get(i).time());
         }
         return latest;
     }
@@ -91,7 +92,8 @@ public record VersionSet(
     /** Returns a sibling with this idempotency key; null if there is none, or if the key is empty. */
     public @Nullable Version find(Bytes idempotencyKey) {
         if (!idempotencyKey.isEmpty()) {
-            for (Version sibling : siblings) {
+            for (int i = 0; i < siblings.size(); i++) {
+                Version sibling = siblings.get(i);
                 if (sibling.content().idempotencyKey().equals(idempotencyKey)) {
                     return sibling;
                 }
@@ -177,7 +179,8 @@ public record VersionSet(
             return this;
         }
         ReplacedWrites more = replaced;
-        for (Version sibling : before.siblings) {
+        for (int i = 0; i < before.siblings.size(); i++) {
+            Version sibling = before.siblings.get(i);
             Bytes key = sibling.content().idempotencyKey();
             if (!key.isEmpty() && isMissing(sibling) && more.find(key) == null) {
                 more = more.with(ReplacedWrite.of(sibling, latestTime()));
@@ -267,8 +270,8 @@ public record VersionSet(
     }
 
     private boolean isMissing(Version version) {
-        for (Version kept : siblings) {
-            if (kept.dot().equals(version.dot())) {
+        for (int i = 0; i < siblings.size(); i++) {
+            if (siblings.get(i).dot().equals(version.dot())) {
                 return false;
             }
         }
@@ -477,7 +480,8 @@ public record VersionSet(
      * client that has read the key replaces it with its next write.
      */
     public VersionSet unexpired(long wallMillis) {
-        for (Version sibling : siblings) {
+        for (int i = 0; i < siblings.size(); i++) {
+            Version sibling = siblings.get(i);
             if (sibling.content().isExpired(wallMillis)) {
                 return new VersionSet(
                         context,

@@ -30,8 +30,8 @@ public enum Visibility {
     public static Visibility of(VersionSet state, long wallMillis) {
         boolean isAnyValue = false;
         boolean isAnyOther = false;
-        for (Version sibling : state.siblings()) {
-            Content content = sibling.content();
+        for (int i = 0; i < state.siblings().size(); i++) {
+            Content content = state.siblings().get(i).content();
             if (wallMillis == 0 && content.expiresMillis() != 0 && !content.isStub()) {
                 return UNCERTAIN;
             }

@@ -195,8 +195,8 @@ final class MessageFormats {
         if (state.hasResentWrites()) {
             return max(Formats.HEDGED_WRITES, ofRegister(state));
         }
-        for (Version sibling : state.siblings()) {
-            if (sibling.content().isOfDocument()) {
+        for (int i = 0; i < state.siblings().size(); i++) {
+            if (state.siblings().get(i).content().isOfDocument()) {
                 return max(Formats.DOCUMENTS, ofLists(state), ofRegister(state));
             }
         }

@@ -112,8 +112,8 @@ public final class StateCodec {
 
     /** Whether a sibling expires. Format 1 can't express that. */
     static boolean hasExpiry(VersionSet state) {
-        for (Version sibling : state.siblings()) {
-            if (sibling.content().expiresMillis() != 0) {
+        for (int i = 0; i < state.siblings().size(); i++) {
+            if (state.siblings().get(i).content().expiresMillis() != 0) {
                 return true;
             }
         }
@@ -142,8 +142,8 @@ public final class StateCodec {
                 + 28 * state.context().ranges().size()
                 + 28 * state.replaced().size()
                 + 29 * state.replaced().resent().entries().size();
-        for (Version sibling : state.siblings()) {
-            size += sizeHint(sibling.content());
+        for (int i = 0; i < state.siblings().size(); i++) {
+            size += sizeHint(state.siblings().get(i).content());
         }
         Register register = state.register();
         return register == null
@@ -167,7 +167,8 @@ public final class StateCodec {
     public static void write(ByteWriter out, VersionSet state) {
         ContextCodec.writeContext(out, state.context());
         out.count(state.siblings().size());
-        for (Version sibling : state.siblings()) {
+        for (int i = 0; i < state.siblings().size(); i++) {
+            Version sibling = state.siblings().get(i);
             out.count(state.context().indexOf(sibling.dot().actor()));
             out.varint(sibling.dot().counter()).int64(sibling.time());
             writeContent(out, sibling.content(), sibling.contiguous() ? CONTIGUOUS : 0);

@@ -37,8 +37,8 @@ public final class StateDeltas {
     }
 
     private static boolean hasDocument(VersionSet state) {
-        for (Version sibling : state.siblings()) {
-            if (sibling.content().isOfDocument()) {
+        for (int i = 0; i < state.siblings().size(); i++) {
+            if (state.siblings().get(i).content().isOfDocument()) {
                 return true;
             }
         }

@@ -39,7 +39,8 @@ public final class StateDigest {
     public static long of(VersionSet state) {
         long hash = with(0x9E3779B97F4A7C15L, state.context());
         hash = mix(hash + state.siblings().size());
-        for (Version sibling : state.siblings()) {
+        for (int i = 0; i < state.siblings().size(); i++) {
+            Version sibling = state.siblings().get(i);
             hash = mix(hash ^ sibling.dot().actor());
             hash = mix(hash ^ sibling.dot().counter());
             hash = mix(hash ^ sibling.time());

@@ -158,7 +158,8 @@ public final class ReplicaSelector {
         NodeId preferred = request.options().preferred();
         List<NodeId> nodes =
                 new ArrayList<>(list.entries().size() + list.spare().size());
-        for (PreferenceList.Entry entry : list.entries()) {
+        for (int i = 0; i < list.entries().size(); i++) {
+            PreferenceList.Entry entry = list.entries().get(i);
             NodeId node = entry.node();
             if (!entry.isPrimary()) {
                 if (!request.isStrict()) {
@@ -190,7 +191,8 @@ public final class ReplicaSelector {
         List<NodeId> nodes =
                 new ArrayList<>(list.entries().size() + list.spare().size());
         int firstOther = 0;
-        for (PreferenceList.Entry entry : list.entries()) {
+        for (int i = 0; i < list.entries().size(); i++) {
+            PreferenceList.Entry entry = list.entries().get(i);
             NodeId node = entry.node();
             if (strict && !entry.isPrimary()) {
                 continue;

@@ -106,7 +106,8 @@ public sealed interface Mutation {
      * keys (states with a register), because other nodes rely on them permanently.
      */
     static boolean mustBeFsynced(List<Mutation> logEntry) {
-        for (Mutation mutation : logEntry) {
+        for (int i = 0; i < logEntry.size(); i++) {
+            Mutation mutation = logEntry.get(i);
             if (mutation instanceof PromiseFence
                     || mutation instanceof Purge
                     || (mutation instanceof SetState set && set.state().register() != null)) {

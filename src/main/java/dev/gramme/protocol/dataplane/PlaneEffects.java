@@ -41,7 +41,7 @@ public final class PlaneEffects implements Effects {
     private final int loop;
     private final RequestIds ids;
     private long lastWrite;
-    private List<DataEffect> effects = new ArrayList<>();
+    private final List<DataEffect> effects = new ArrayList<>();
 
     PlaneEffects(int loop, RequestIds ids, WriteWaiters waiters, DiskReads reads) {
         this.reads = reads;
@@ -55,8 +55,8 @@ public final class PlaneEffects implements Effects {
         if (effects.isEmpty()) {
             return List.of();
         }
-        List<DataEffect> taken = effects;
-        effects = new ArrayList<>(8);
+        List<DataEffect> taken = new ArrayList<>(effects);
+        effects.clear();
         return taken;
     }
 

@@ -115,8 +115,8 @@ final class RecordBundles {
                 key = put.key();
             }
         } else if (effect instanceof DataEffect.Persist write) {
-            for (Mutation mutation : write.mutations()) {
-                if (!(mutation instanceof Mutation.KeyMutation change)
+            for (int i = 0; i < write.mutations().size(); i++) {
+                if (!(write.mutations().get(i) instanceof Mutation.KeyMutation change)
                         || !change.key().isBeside(key == null ? change.key() : key)) {
                     return null;
                 }

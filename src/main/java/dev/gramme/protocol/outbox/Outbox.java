@@ -68,7 +68,8 @@ public final class Outbox {
      */
     public List<Mutation> extend(WriteId writeId, List<Mutation> logEntry, EventContext event) {
         List<Mutation> entries = new ArrayList<>();
-        for (Mutation mutation : logEntry) {
+        for (int i = 0; i < logEntry.size(); i++) {
+            Mutation mutation = logEntry.get(i);
             if (mutation instanceof Mutation.SetState set) {
                 addEntries(set, writeId, entries, event);
             } else if (mutation instanceof Mutation.DropHint hint) {
@@ -82,7 +83,8 @@ public final class Outbox {
 
     private void addEntries(Mutation.SetState set, WriteId writeId, List<Mutation> entries, EventContext event) {
         boolean isOfInterest = false;
-        for (OutboxConsumer consumer : consumers) {
+        for (int i = 0; i < consumers.size(); i++) {
+            OutboxConsumer consumer = consumers.get(i);
             if (consumer.isInterestedIn(set, event.cluster())) {
                 isOfInterest = true;
                 entries.addAll(consumer.entriesFor(set, () -> before(set), writeId, event));

@@ -21,8 +21,10 @@ final class CurrentBootDots {
 
     void minted(Dot dot) {
         Invariants.check(last == null || last.actor() != dot.actor() || last.compareTo(dot) < 0, "counters only rise");
+        if (last == null || last.actor() != dot.actor()) {
+            firstCounters.putIfAbsent(dot.actor(), dot.counter());
+        }
         last = dot;
-        firstCounters.putIfAbsent(dot.actor(), dot.counter());
     }
 
     boolean contains(Dot dot) {

@@ -126,6 +126,9 @@ public final class PendingStateView {
     /** All hints for {@code key}, merged. */
     VersionSet hinted(int partition, Key key) {
         VersionSet state = hints.read(partition, key);
+        if (hintedThisEvent.isEmpty()) {
+            return state;
+        }
         for (Location location : hintedThisEvent) {
             if (location.key().equals(key)) {
                 VersionSet written = thisEvent.get(location);
@@ -149,7 +152,8 @@ public final class PendingStateView {
     public WriteId write(List<Mutation> mutations, Effects out) {
         WriteId writeId = out.persist(mutations);
         List<Location> locations = new ArrayList<>(mutations.size());
-        for (Mutation mutation : mutations) {
+        for (int i = 0; i < mutations.size(); i++) {
+            Mutation mutation = mutations.get(i);
             switch (mutation) {
                 case Mutation.SetState set -> {
                     remember(new Location(set.key(), null), set.state(), writeId, locations);
@@ -191,7 +195,11 @@ public final class PendingStateView {
     }
 
     private void persisted(WriteId writeId) {
-        for (Location location : finish(writeId)) {
+        List<Location> locations = finish(writeId);
+        if (failedWrites.isEmpty()) {
+            return;
+        }
+        for (Location location : locations) {
             // A full queue refuses a write at once, so that write can fail before an earlier one becomes durable. The
             // earlier one does not contain its state, so only a later write clears the failure.
             WriteId failed = failedWrites.get(location);
@@ -231,7 +239,8 @@ public final class PendingStateView {
         if (locations == null) {
             return List.of();
         }
-        for (Location location : locations) {
+        for (int i = 0; i < locations.size(); i++) {
+            Location location = locations.get(i);
             latestWrite.remove(location, writeId);
             lastEnded[slotOf(location.key())] = ++endedWrites;
         }

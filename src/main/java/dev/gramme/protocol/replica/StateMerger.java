@@ -29,8 +29,8 @@ final class StateMerger {
 
     /** Moves this node's clock past the times of the state's versions. */
     void observe(VersionSet state, Now now) {
-        for (Version sibling : state.siblings()) {
-            clock.observe(sibling.time(), now.wallMillis());
+        for (int i = 0; i < state.siblings().size(); i++) {
+            clock.observe(state.siblings().get(i).time(), now.wallMillis());
         }
     }
 

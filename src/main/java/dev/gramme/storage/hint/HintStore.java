@@ -51,9 +51,8 @@ public final class HintStore implements Hints {
     /** By owner and partition, the number of hints. */
     private final ConcurrentSkipListMap<NodeId, AtomicIntegerArray> counts = new ConcurrentSkipListMap<>();
 
-    /** A live view of {@link #counts} without the outbox, whose owner sorts first. */
-    private final SortedMap<NodeId, AtomicIntegerArray> countsOfNodes =
-            counts.tailMap(NodeId.NOBODY, /* inclusive= */ false);
+    /** The entries of {@link #counts} without the outbox, as a list, because every request passes over them. */
+    private volatile List<Map.Entry<NodeId, AtomicIntegerArray>> countsOfNodes = List.of();
     /**
      * By owner and partition, an id before which no hint is left. Delivered hints stay in the file until a checkpoint,
      * and without this each batch would pass over all of them again.
@@ -96,7 +95,7 @@ public final class HintStore implements Hints {
     }
 
     private void countFile() {
-        boolean complete = file.forEachId(counts::clear, id -> {
+        boolean complete = file.forEachId(this::clearCounts, id -> {
             // Q never changes, so this node wrote no such id. It has no counter, and is skipped rather than failing the
             // start.
             if (id.partition() < partitions) {
@@ -105,12 +104,24 @@ public final class HintStore implements Hints {
         });
         // The file proved damaged on the way and was quarantined, so the hints counted so far are gone.
         if (!complete) {
-            counts.clear();
+            clearCounts();
         }
     }
 
-    private AtomicIntegerArray countsOf(NodeId owner) {
-        return counts.computeIfAbsent(owner, o -> new AtomicIntegerArray(partitions));
+    private synchronized void clearCounts() {
+        counts.clear();
+        countsOfNodes = List.of();
+    }
+
+    private synchronized AtomicIntegerArray countsOf(NodeId owner) {
+        AtomicIntegerArray waiting = counts.get(owner);
+        if (waiting == null) {
+            waiting = new AtomicIntegerArray(partitions);
+            counts.put(owner, waiting);
+            // The outbox's owner sorts first.
+            countsOfNodes = List.copyOf(counts.tailMap(NodeId.NOBODY, /* inclusive= */ false).entrySet());
+        }
+        return waiting;
     }
 
     /** Adds a hint, in place of an earlier one for the same key and owner. Readers see it when this returns. */
@@ -180,7 +191,9 @@ public final class HintStore implements Hints {
     @Override
     public VersionSet read(int partition, Key key) {
         VersionSet merged = VersionSet.EMPTY;
-        for (Map.Entry<NodeId, AtomicIntegerArray> owner : countsOfNodes.entrySet()) {
+        List<Map.Entry<NodeId, AtomicIntegerArray>> owners = countsOfNodes;
+        for (int i = 0; i < owners.size(); i++) {
+            Map.Entry<NodeId, AtomicIntegerArray> owner = owners.get(i);
             if (owner.getValue().get(partition) > 0) {
                 VersionSet hinted = read(new HintId(owner.getKey(), partition, key));
                 merged = hinted == null ? merged : merged.merge(hinted);
@@ -323,8 +336,9 @@ public final class HintStore implements Hints {
 
     @Override
     public boolean hasAny(int partition) {
-        for (AtomicIntegerArray waiting : countsOfNodes.values()) {
-            if (waiting.get(partition) > 0) {
+        List<Map.Entry<NodeId, AtomicIntegerArray>> owners = countsOfNodes;
+        for (int i = 0; i < owners.size(); i++) {
+            if (owners.get(i).getValue().get(partition) > 0) {
                 return true;
             }
         }
@@ -339,10 +353,10 @@ public final class HintStore implements Hints {
     @Override
     public SortedMap<NodeId, Long> counts() {
         SortedMap<NodeId, Long> totals = new TreeMap<>();
-        countsOfNodes.keySet().forEach(owner -> {
-            long total = total(owner);
+        countsOfNodes.forEach(owner -> {
+            long total = total(owner.getKey());
             if (total > 0) {
-                totals.put(owner, total);
+                totals.put(owner.getKey(), total);
             }
         });
         return totals;

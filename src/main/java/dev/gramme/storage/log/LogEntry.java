@@ -16,8 +16,8 @@ import java.util.List;
 public record LogEntry(List<Mutation> mutations, List<MemtableEntry> states) {
     public static LogEntry of(List<Mutation> mutations) {
         List<MemtableEntry> states = new ArrayList<>(mutations.size());
-        for (Mutation mutation : mutations) {
-            if (mutation instanceof Mutation.SetState set) {
+        for (int i = 0; i < mutations.size(); i++) {
+            if (mutations.get(i) instanceof Mutation.SetState set) {
                 states.add(MemtableEntry.sharing(set.state()));
             }
         }
@@ -25,8 +25,8 @@ public record LogEntry(List<Mutation> mutations, List<MemtableEntry> states) {
     }
 
     public boolean hasDeltas() {
-        for (Mutation mutation : mutations) {
-            if (mutation instanceof Mutation.SetState set && set.delta() != null) {
+        for (int i = 0; i < mutations.size(); i++) {
+            if (mutations.get(i) instanceof Mutation.SetState set && set.delta() != null) {
                 return true;
             }
         }
@@ -49,8 +49,8 @@ public record LogEntry(List<Mutation> mutations, List<MemtableEntry> states) {
      */
     List<Key> bases() {
         List<Key> keys = new ArrayList<>(0);
-        for (Mutation mutation : mutations) {
-            if (mutation instanceof Mutation.SetState set && StateDeltas.isLarge(set.state())) {
+        for (int i = 0; i < mutations.size(); i++) {
+            if (mutations.get(i) instanceof Mutation.SetState set && StateDeltas.isLarge(set.state())) {
                 keys.add(set.key());
             }
         }

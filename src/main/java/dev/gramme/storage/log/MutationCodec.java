@@ -59,8 +59,8 @@ public final class MutationCodec {
 
     private static void write(ByteWriter out, LogEntry logEntry) {
         Iterator<MemtableEntry> states = logEntry.states().iterator();
-        for (Mutation mutation : logEntry.mutations()) {
-            write(out, mutation, states);
+        for (int i = 0; i < logEntry.mutations().size(); i++) {
+            write(out, logEntry.mutations().get(i), states);
         }
     }
 
@@ -70,8 +70,8 @@ public final class MutationCodec {
      */
     public static int sizeHint(List<Mutation> mutations) {
         int size = 0;
-        for (Mutation mutation : mutations) {
-            size += 64 + stateSize(mutation);
+        for (int i = 0; i < mutations.size(); i++) {
+            size += 64 + stateSize(mutations.get(i));
         }
         return size;
     }

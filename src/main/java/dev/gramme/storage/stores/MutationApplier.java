@@ -51,7 +51,8 @@ public final class MutationApplier {
         Iterator<MemtableEntry> encoded = logEntry.states().iterator();
         // The states that follow a quarantine in this entry are tied to it, so that they are undone with it.
         PartitionMemtable.Drop quarantined = null;
-        for (Mutation mutation : mutations) {
+        for (int i = 0; i < mutations.size(); i++) {
+            Mutation mutation = mutations.get(i);
             switch (mutation) {
                 case Mutation.SetState set -> updater.set(set, encoded.next(), quarantined);
                 case Mutation.SetHint hint -> hints.set(hint.partition(), hint.key(), hint.owner(), hint.state());

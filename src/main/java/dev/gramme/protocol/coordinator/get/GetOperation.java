@@ -327,8 +327,9 @@ public final class GetOperation extends Operation {
             askUntilEnough(event);
         }
         if (phase == Phase.READING && !request.strict()) {
-            for (NodeId owner : owners.unasked(event.cluster().view())) {
-                replicas.askIfPossible(owner, event);
+            List<NodeId> unasked = owners.unasked(event.cluster().view());
+            for (int i = 0; i < unasked.size(); i++) {
+                replicas.askIfPossible(unasked.get(i), event);
             }
         }
         Ring ring = event.cluster().view().ring();

@@ -89,10 +89,12 @@ final class ReadAttempts {
     /** Returns null if the node has not been asked. */
     @Nullable
     ReadAttempt of(NodeId node) {
-        return all.stream()
-                .filter(attempt -> attempt.node.equals(node))
-                .findFirst()
-                .orElse(null);
+        for (int i = 0; i < all.size(); i++) {
+            if (all.get(i).node.equals(node)) {
+                return all.get(i);
+            }
+        }
+        return null;
     }
 
     boolean isAnyDamaged() {
@@ -128,7 +130,8 @@ final class ReadAttempts {
      */
     @Nullable
     ReadAttempt stopWaitingFor(NodeId node) {
-        for (ReadAttempt attempt : all) {
+        for (int i = 0; i < all.size(); i++) {
+            ReadAttempt attempt = all.get(i);
             if (attempt.node.equals(node) && attempt.isWaiting()) {
                 latency.ended(node, RequestKind.READ);
                 return attempt;
@@ -254,7 +257,8 @@ final class ReadAttempts {
     /** How long to wait for the silent replicas before another one is asked. */
     long hedgeDelayNanos(long nearNanos, Sites sites) {
         long hedgeDelay = 0;
-        for (ReadAttempt attempt : all) {
+        for (int i = 0; i < all.size(); i++) {
+            ReadAttempt attempt = all.get(i);
             if (attempt.isWaiting()) {
                 long farNanos = sites.extraMillis(attempt.node) * EventContext.NANOS_PER_MILLI;
                 hedgeDelay = Math.max(hedgeDelay, nearNanos + farNanos);
@@ -285,7 +289,8 @@ final class ReadAttempts {
 
     /** Takes the unanswered requests off the count of messages in flight. Call this once, when the get ends. */
     void release() {
-        for (ReadAttempt attempt : all) {
+        for (int i = 0; i < all.size(); i++) {
+            ReadAttempt attempt = all.get(i);
             if (attempt.isWaiting()) {
                 latency.ended(attempt.node, RequestKind.READ);
             }

@@ -38,7 +38,8 @@ final class ReadRepair {
         long recentSinceMillis = event.now().wallMillis()
                 - context.limits().replicaTimeoutMillis()
                 - event.cluster().sites().roundTripMillis();
-        for (ReadAttempt attempt : attempts.all()) {
+        for (int i = 0; i < attempts.all().size(); i++) {
+            ReadAttempt attempt = attempts.all().get(i);
             boolean isOwner = event.cluster().owns(attempt.node, partition);
             if (!isOwner
                     || !attempt.isMerged()

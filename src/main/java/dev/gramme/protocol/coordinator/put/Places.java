@@ -41,13 +41,15 @@ final class Places {
     void assign(List<WriteAttempt> attempts, boolean isStrict) {
         Arrays.fill(holders, null);
         // The owners go first, so that a hint takes only a place that is left. An owner of the other set has none here.
-        for (WriteAttempt attempt : attempts) {
+        for (int i = 0; i < attempts.size(); i++) {
+            WriteAttempt attempt = attempts.get(i);
             int place = attempt.isHint || !attempt.isReliedOn() ? -1 : owners.indexOf(attempt.owner);
             if (place >= 0) {
                 holders[place] = attempt;
             }
         }
-        for (WriteAttempt attempt : attempts) {
+        for (int i = 0; i < attempts.size(); i++) {
+            WriteAttempt attempt = attempts.get(i);
             if (attempt.isHint && !isStrict && attempt.isReliedOn() && canTake(attempt.node, attempt.owner)) {
                 holders[owners.indexOf(attempt.owner)] = attempt;
             }

@@ -184,7 +184,8 @@ public final class PutOperation extends Operation implements WriteWaiter {
         while (isAnyRefused) {
             isAnyRefused = false;
             plan.update(request.routing(event.cluster().view()));
-            for (WriteAttempt attempt : attempts) {
+            for (int i = 0; i < attempts.size(); i++) {
+                WriteAttempt attempt = attempts.get(i);
                 if (attempt.state == State.PLANNED) {
                     sender.ask(attempt, attempt == plan.firstAt(attempt.node), event);
                     isAnyRefused |= attempt.state == State.REFUSED;
@@ -222,7 +223,8 @@ public final class PutOperation extends Operation implements WriteWaiter {
 
     @Override
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
-        for (WriteAttempt attempt : attempts) {
+        for (int i = 0; i < attempts.size(); i++) {
+            WriteAttempt attempt = attempts.get(i);
             if (attempt.id != reply.id() || !attempt.node.equals(from) || attempt.isOver()) {
                 continue;
             }
@@ -377,8 +379,8 @@ public final class PutOperation extends Operation implements WriteWaiter {
     @Override
     public long wakeNanos() {
         long nanos = request.deadlineNanos();
-        for (WriteAttempt attempt : attempts) {
-            nanos = Math.min(nanos, dueNanos(attempt));
+        for (int i = 0; i < attempts.size(); i++) {
+            nanos = Math.min(nanos, dueNanos(attempts.get(i)));
         }
         return nanos;
     }

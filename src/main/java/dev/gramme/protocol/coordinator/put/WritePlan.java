@@ -141,7 +141,8 @@ public final class WritePlan {
                 chooseSecondReplica(view::mayStore, view);
             }
         }
-        for (NodeId owner : owners) {
+        for (int i = 0; i < owners.size(); i++) {
+            NodeId owner = owners.get(i);
             if (!isServed(owner) && find(self, owner) == null) {
                 add(self, owner);
             }
@@ -155,7 +156,8 @@ public final class WritePlan {
      * @param acrossSites whether a node may take the place of an owner in another site
      */
     private void choose(Predicate<NodeId> mayBeAsked, ClusterView view, boolean acrossSites) {
-        for (NodeId owner : owners) {
+        for (int i = 0; i < owners.size(); i++) {
+            NodeId owner = owners.get(i);
             if (find(owner, owner) == null && isUsable(owner, mayBeAsked)) {
                 attempts.add(new WriteAttempt(owner, owner));
             }
@@ -295,13 +297,14 @@ public final class WritePlan {
     }
 
     private void assignPlaces() {
-        for (Places places : placeSets) {
-            places.assign(attempts, quorum.isStrict());
+        for (int i = 0; i < placeSets.size(); i++) {
+            placeSets.get(i).assign(attempts, quorum.isStrict());
         }
     }
 
     private @Nullable WriteAttempt find(NodeId node, NodeId owner) {
-        for (WriteAttempt attempt : attempts) {
+        for (int i = 0; i < attempts.size(); i++) {
+            WriteAttempt attempt = attempts.get(i);
             if (attempt.node.equals(node) && attempt.owner.equals(owner)) {
                 return attempt;
             }
@@ -312,7 +315,8 @@ public final class WritePlan {
     /** Returns the oldest attempt at {@code node}; null if there is none. */
     @Nullable
     WriteAttempt firstAt(NodeId node) {
-        for (WriteAttempt attempt : attempts) {
+        for (int i = 0; i < attempts.size(); i++) {
+            WriteAttempt attempt = attempts.get(i);
             if (attempt.node.equals(node)) {
                 return attempt;
             }
@@ -322,7 +326,8 @@ public final class WritePlan {
 
     /** Whether the owner is expected to get the version, directly or by a hint. */
     private boolean isServed(NodeId owner) {
-        for (WriteAttempt attempt : attempts) {
+        for (int i = 0; i < attempts.size(); i++) {
+            WriteAttempt attempt = attempts.get(i);
             if (attempt.isReliedOn() && attempt.owner.equals(owner)) {
                 return true;
             }
@@ -349,7 +354,8 @@ public final class WritePlan {
      * in the first set that has too few.
      */
     public @Nullable Integer tooFewNodes() {
-        for (Places places : placeSets) {
+        for (int i = 0; i < placeSets.size(); i++) {
+            Places places = placeSets.get(i);
             if (places.held() < places.needed) {
                 return places.held();
             }
@@ -370,8 +376,8 @@ public final class WritePlan {
     }
 
     boolean isAnyWaitedFor() {
-        for (WriteAttempt attempt : attempts) {
-            if (attempt.state == WriteAttempt.State.WAITING) {
+        for (int i = 0; i < attempts.size(); i++) {
+            if (attempts.get(i).state == WriteAttempt.State.WAITING) {
                 return true;
             }
         }
@@ -380,7 +386,8 @@ public final class WritePlan {
 
     /** Whether enough places of each set are filled. */
     boolean isWritten() {
-        for (Places places : placeSets) {
+        for (int i = 0; i < placeSets.size(); i++) {
+            Places places = placeSets.get(i);
             if (places.filled() < places.needed) {
                 return false;
             }
