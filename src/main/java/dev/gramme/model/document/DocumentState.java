@@ -429,7 +429,8 @@ public final class DocumentState {
     public static VersionSet resolve(VersionSet state, ConflictPolicy policy, long wallMillis) {
         boolean hasDocument = false;
         for (int i = 0; i < state.siblings().size(); i++) {
-            hasDocument |= policy == ConflictPolicy.MERGE || isDocument(state.siblings().get(i));
+            hasDocument |= policy == ConflictPolicy.MERGE
+                    || isDocument(state.siblings().get(i));
         }
         if (!hasDocument) {
             return state.resolve(policy);

@@ -55,7 +55,17 @@ public final class PeerRequestHandler {
         ClusterState clusterState = event.cluster();
         Effects out = event.out();
         int partition = clusterState.partitionOf(message.key());
-        ReadResult readResult = replica.read(partition, message.key(), clusterState);
+        // The usual answer is that this replica has the same state as the coordinator, which needs only its digest.
+        boolean isKnown = message.knownDigest() != 0
+                && message.knownDigest() != Message.ReplicaGet.DIGEST_SUFFICES
+                && replica.holdsExactly(partition, message.key(), message.knownDigest(), clusterState);
+        ReadResult readResult = isKnown
+                ? new ReadResult(
+                        VersionSet.EMPTY,
+                        /* hinted= */ false,
+                        ReplicaStatus.OK,
+                        clusterState.purgeFences().fence(partition))
+                : replica.read(partition, message.key(), clusterState);
         if (readResult == null) {
             out.send(from, refusal(message.id(), ReplicaStatus.STORAGE_BROKEN));
             return;
@@ -73,15 +83,18 @@ public final class PeerRequestHandler {
         if (readResult.incomplete()) {
             out.count(MetricEvent.READ_OF_LACKING);
         }
-        out.send(from, reply(message, readResult, partition, clusterState));
+        // A known digest of 0 means that the coordinator has no state to compare.
+        long digest = isKnown || message.knownDigest() == 0
+                ? message.knownDigest()
+                : replica.digestOf(partition, readResult.state());
+        out.send(from, reply(message, readResult, digest, partition, clusterState));
     }
 
     /** Leaves the state out if the coordinator has an equal one, or gets it from another replica. */
-    private Message.KeyReply reply(Message.ReplicaGet get, ReadResult read, int partition, ClusterState cluster) {
+    private Message.KeyReply reply(
+            Message.ReplicaGet get, ReadResult read, long digest, int partition, ClusterState cluster) {
         ReplicaStatus status = cluster.statusFor(get.ring(), read.status());
         PurgeFence purgedFence = cluster.purgeFences().purgedFence(partition);
-        // A known digest of 0 means that the coordinator has no state to compare.
-        long digest = get.knownDigest() == 0 ? 0 : replica.digestOf(partition, read.state());
         boolean digestSuffices = get.knownDigest() == Message.ReplicaGet.DIGEST_SUFFICES;
         // A ReplicaDigest has no fields for a status or for hints, so such answers need the full reply.
         if (digestSuffices

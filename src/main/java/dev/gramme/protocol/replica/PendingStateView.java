@@ -123,6 +123,15 @@ public final class PendingStateView {
         return written != null ? written : store.read(partition, key);
     }
 
+    /**
+     * Whether the owned state has this digest, as far as that can be told without the disk.
+     *
+     * @throws StoreBrokenException if the store can't be read
+     */
+    boolean hasDigest(int partition, Key key, long digest) {
+        return !hasJustWritten() && store.isInMemory(partition, key) && store.digest(partition, key) == digest;
+    }
+
     /** All hints for {@code key}, merged. */
     VersionSet hinted(int partition, Key key) {
         VersionSet state = hints.read(partition, key);

@@ -208,6 +208,22 @@ public final class Replica implements LocalReplica {
         }
     }
 
+    /**
+     * Whether {@link #read} would find a state with this digest in a complete partition, and no hint. Unlike a read,
+     * this need not decode the state and copy its values. May wrongly say no.
+     */
+    boolean holdsExactly(int partition, Key key, long digest, ClusterState clusterState) {
+        try {
+            // The status comes last, as in a read.
+            return clusterState.owns(self, partition)
+                    && stateView.hinted(partition, key).isEmpty()
+                    && stateView.hasDigest(partition, key, digest)
+                    && incompletePartitions.statusOf(partition) == ReplicaStatus.OK;
+        } catch (StoreBrokenException e) {
+            return false;
+        }
+    }
+
     @Override
     public PutCommand withRequestTime(PutCommand command, EventContext event) {
         return minter.withRequestTime(

@@ -4,7 +4,6 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
-import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;

@@ -119,7 +119,8 @@ public final class HintStore implements Hints {
             waiting = new AtomicIntegerArray(partitions);
             counts.put(owner, waiting);
             // The outbox's owner sorts first.
-            countsOfNodes = List.copyOf(counts.tailMap(NodeId.NOBODY, /* inclusive= */ false).entrySet());
+            countsOfNodes = List.copyOf(
+                    counts.tailMap(NodeId.NOBODY, /* inclusive= */ false).entrySet());
         }
         return waiting;
     }

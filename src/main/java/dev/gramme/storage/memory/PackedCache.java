@@ -32,7 +32,7 @@ public final class PackedCache {
     private final int[] slots;
     private int hand;
 
-    /** The buffer that {@link #read} reuses. It is held weakly, so that one large value does not stay in the heap. */
+    /** The buffer that reads reuse. It is held weakly, so that one large value does not stay in the heap. */
     private WeakReference<byte[]> scratch = new WeakReference<>(new byte[0]);
 
     public PackedCache(long capacityBytes) {
@@ -52,11 +52,16 @@ public final class PackedCache {
 
     /** Returns a reader of the key's value, which is valid until the next call; null if there is none. */
     public @Nullable ByteReader read(long hash, byte[] key) {
+        return read(hash, key, Integer.MAX_VALUE);
+    }
+
+    /** As {@link #read(long, byte[])}, for only the first {@code maxBytes} of the value. */
+    public @Nullable ByteReader read(long hash, byte[] key, int maxBytes) {
         int entry = find(hash, key);
         if (entry == NONE) {
             return null;
         }
-        int length = cells.getInt(entry, VALUE_LENGTH);
+        int length = Math.min(maxBytes, cells.getInt(entry, VALUE_LENGTH));
         byte[] value = scratch.get();
         if (value == null || value.length < length) {
             // With some slack, so that a slightly larger value fits too.

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,15 @@ final class StateCache {
             remember(key, MemtableEntry.decode(found, (state, digest) -> new Decoded(key, state, digest)));
         }
         return last;
+    }
+
+    /** Returns the digest of the key's state without decoding that, 0 if it has none; empty if it is not cached. */
+    OptionalLong digest(int partition, Key key) {
+        if (recall(key)) {
+            return OptionalLong.of(Objects.requireNonNull(last).digest);
+        }
+        ByteReader header = entries.read(hash(partition, key), name(partition, key), MemtableEntry.HEADER_BYTES);
+        return header == null ? OptionalLong.empty() : OptionalLong.of(header.int64("a digest"));
     }
 
     /** Returns the state's digest, without computing it if this very object was used last. */

@@ -25,6 +25,7 @@ import dev.gramme.storage.partition.names.KeyPageScan;
 import dev.gramme.storage.settings.StorageSettings;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -243,9 +244,9 @@ public final class StateStore implements ReplicaStore {
      */
     @Override
     public long digest(int partition, Key key) {
-        Decoded cached = caches.of(partition).get(partition, key);
-        if (cached != null) {
-            return cached.digest();
+        OptionalLong cached = caches.of(partition).digest(partition, key);
+        if (cached.isPresent()) {
+            return cached.getAsLong();
         }
         if (trees.provesAbsent(partition, key)) {
             return 0;

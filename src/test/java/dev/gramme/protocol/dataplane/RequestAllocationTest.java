@@ -1,6 +1,6 @@
 package dev.gramme.protocol.dataplane;
 
-import static dev.gramme.testing.Allocations.leastBytesOf;
+import static dev.gramme.testing.Allocations.bytesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
@@ -44,16 +44,20 @@ import org.junit.jupiter.api.io.TempDir;
  * HTTP and the transport. The bounds hold without escape analysis, of which the native executable has little.
  */
 class RequestAllocationTest {
-    private static final int KEYS = 50;
+    /** More than a cache keeps decoded, as in real use. */
+    private static final int KEYS = 2_000;
+
     private static final Content VALUE = Content.value(Bytes.of(new byte[1_024]), "application/octet-stream");
 
     private record Node(DataPlane plane, NodeStorage storage) {}
 
     private record Delivery(NodeId at, DataEvent event) {}
 
-    private final List<NodeId> ids = Stream.of("n1", "n2", "n3").map(NodeId::new).toList();
-    private final List<Key> keys =
-            Stream.iterate(0, i -> i < KEYS, i -> i + 1).map(i -> Key.of("plain", "key-" + i)).toList();
+    private final List<NodeId> ids =
+            Stream.of("n1", "n2", "n3").map(NodeId::new).toList();
+    private final List<Key> keys = Stream.iterate(0, i -> i < KEYS, i -> i + 1)
+            .map(i -> Key.of("plain", "key-" + i))
+            .toList();
     private final SortedMap<NodeId, Node> nodes = new TreeMap<>();
     private final ArrayDeque<Delivery> queue = new ArrayDeque<>();
     private long requests;
@@ -70,12 +74,17 @@ class RequestAllocationTest {
         SortedMap<String, BucketProperties> buckets = new TreeMap<>();
         buckets.put(
                 "plain",
-                BucketProperties.builder("plain").policy(ConflictPolicy.LAST_WRITE_WINS).quorums(2, 2).time(1).build());
+                BucketProperties.builder("plain")
+                        .policy(ConflictPolicy.LAST_WRITE_WINS)
+                        .quorums(2, 2)
+                        .time(1)
+                        .build());
         for (NodeId id : ids) {
             StorageSettings settings = Fixture.settings(directory.resolve(id.name()));
             NodeStorage storage = NodeStorage.open(Fixture.segments(settings, 64 << 20, 8 << 20));
             for (int partition = 0; partition < Fixture.PARTITIONS; partition++) {
-                storage.incompletePartitions().markComplete(partition, storage.incompletePartitions().lossOf(partition), 0);
+                storage.incompletePartitions()
+                        .markComplete(partition, storage.incompletePartitions().lossOf(partition), 0);
             }
             DataPlane plane = new DataPlane(
                     PlaneSettings.defaults(id, 1),
@@ -92,6 +101,7 @@ class RequestAllocationTest {
             run(id, new DataEvent.BucketsChanged(buckets));
         }
         putAll();
+        getAll();
     }
 
     @AfterEach
@@ -101,18 +111,18 @@ class RequestAllocationTest {
 
     @Test
     void a_put_allocates_little_on_its_three_owners() {
-        long bytes = leastBytesOf(this::putAll) / KEYS;
+        long bytes = bytesOf(this::putAll) / KEYS;
 
         assertThat(successes).isEqualTo(requests);
-        assertThat(bytes).isLessThan(1);
+        assertThat(bytes).isLessThan(28_000);
     }
 
     @Test
     void a_get_allocates_little_on_its_owners() {
-        long bytes = leastBytesOf(this::getAll) / KEYS;
+        long bytes = bytesOf(this::getAll) / KEYS;
 
         assertThat(successes).isEqualTo(requests);
-        assertThat(bytes).isLessThan(1);
+        assertThat(bytes).isLessThan(5_600);
     }
 
     private void putAll() {
