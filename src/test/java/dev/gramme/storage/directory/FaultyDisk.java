@@ -123,7 +123,8 @@ public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
      */
     public void loseNames(Path directory) throws IOException {
         try (Stream<Path> all = Files.list(directory)) {
-            for (Path file : all.filter(each -> !names.contains(each)).toList()) {
+            for (Path file :
+                    all.filter(each -> !names.contains(each.toAbsolutePath())).toList()) {
                 Files.delete(file);
             }
         }
