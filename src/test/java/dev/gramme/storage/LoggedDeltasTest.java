@@ -323,4 +323,20 @@ class LoggedDeltasTest {
         assertThat(Allocations.leastBytesOf(() -> Fixture.persistNow(storage, votes.next())))
                 .isLessThan(StateCodec.sizeHint(state(1)) / 2);
     }
+
+    @Test
+    void a_vote_is_logged_whole_if_its_own_log_entry_removes_or_replaces_its_base() {
+        List<KeyDigest> base = List.of(new KeyDigest(KEY, StateDigest.of(state(1))));
+        for (Mutation earlier : List.of(
+                new Mutation.Purge(PARTITION, PurgeFence.of(9), base),
+                new Mutation.DropPartition(PARTITION),
+                new Mutation.QuarantinePartition(PARTITION),
+                new Mutation.SetState(PARTITION, KEY, state(3)))) {
+            Fixture.persistNow(storage, new Mutation.SetState(PARTITION, KEY, state(1)));
+
+            Fixture.persistNow(storage, earlier, vote(2));
+
+            recovers(state(2));
+        }
+    }
 }

@@ -12,6 +12,7 @@ import dev.gramme.protocol.message.cluster.StagedChange;
 import dev.gramme.protocol.message.cluster.StagedChange.Kind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class AutomaticEvictionTest extends EvictionFixture {
@@ -234,5 +235,28 @@ class AutomaticEvictionTest extends EvictionFixture {
 
         kill(4);
         assertThat(topology().latest().evicted()).isEqualTo(node(4));
+    }
+
+    @Test
+    void a_consent_to_an_earlier_poll_does_not_count_even_if_it_arrives_again() {
+        setPeriod(5, 60);
+        kill(4);
+        Message.Control consent = cluster.at(3).effects.stream()
+                .flatMap(effect -> effect instanceof ControlEffect.Send send
+                                && send.message() instanceof Message.EvictionAnswer answer
+                        ? Stream.of(answer)
+                        : Stream.empty())
+                .filter(answer -> answer.consent() == Consent.GIVEN)
+                .findFirst()
+                .orElseThrow();
+        cluster.cut(1, 3);
+        setPeriod(5, 1);
+
+        for (int second = 0; second < 8; second++) {
+            run(1);
+            cluster.at(1).handle(new ControlEvent.Received(node(3), consent));
+        }
+
+        assertWaits(Stage.DUE, "n3 does not answer");
     }
 }

@@ -1,6 +1,9 @@
 package dev.gramme.protocol.controlplane;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.Catalogue;
@@ -17,6 +20,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.controlplane.admin.KnownStorage;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
+import dev.gramme.protocol.controlplane.transition.RingGossip;
 import dev.gramme.protocol.membership.Timings;
 import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import dev.gramme.protocol.message.cluster.RingSnapshot;
@@ -302,5 +306,47 @@ class RingLostWithDiskTest {
         persist(wiped, topologyToPersist(wiped));
         assertEquals(
                 Set.of(N2), Objects.requireNonNull(wiped.topology().proposal()).excluded());
+    }
+
+    @Test
+    void a_ring_that_is_still_being_written_does_not_confirm_the_one_in_use() {
+        RingSnapshot inUse = new RingSnapshot(three, null, List.of());
+        Ring without = Claim.change(three, members(3).subList(1, 3));
+        Proposal removal = new Proposal(1, N2, three.version(), without, new TreeSet<>(List.of(N1)));
+
+        assertTrue(isConfirmed(inUse, new RingSnapshot(three, proposal(three, 4), List.of()), true));
+        assertFalse(isConfirmed(inUse, new RingSnapshot(three, proposal(three, 4), List.of()), false));
+        assertFalse(isConfirmed(inUse, new RingSnapshot(without, null, List.of()), true));
+        assertFalse(isConfirmed(inUse, new RingSnapshot(three, removal, List.of()), true));
+    }
+
+    private static boolean isConfirmed(RingSnapshot inUse, RingSnapshot theirs, boolean isMerged) {
+        RingAgreement member = restarted(inUse, null);
+        if (isMerged) {
+            member.merge(theirs, 0, N2);
+        }
+        return member.isConfirmedBy(RingGossip.hash(theirs));
+    }
+
+    private static RingAgreement restarted(RingSnapshot table, @Nullable Phase phase) {
+        return agreement(null, new PersistedTopology(table, phase, new BitSet(), new TreeMap<>(), 0, false));
+    }
+
+    @Test
+    void a_phase_is_published_only_once_it_is_on_the_disk() {
+        RingAgreement member = restarted(new RingSnapshot(three, proposal(three, 4), List.of()), null);
+
+        member.handle(new ControlEvent.LoopCaughtUp(0, member.topology().epoch()), NOW);
+        assertThat(member.progress(NOW).phase()).isNull();
+
+        persist(member, topologyToPersist(member));
+        assertEquals(Phase.PREPARED, member.progress(NOW).phase());
+    }
+
+    @Test
+    void a_node_does_not_start_with_a_ring_of_other_partitions_than_its_files() {
+        RingSnapshot other = new RingSnapshot(Claim.first(8, 3, members(3)), null, List.of());
+
+        assertThatIllegalArgumentException().isThrownBy(() -> restarted(other, null));
     }
 }

@@ -4,6 +4,13 @@ import static dev.gramme.storage.Fixture.set;
 import static dev.gramme.storage.Fixture.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.directory.Disk;
@@ -25,6 +32,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The queue in front of the log. */
 class CommitLogTest {
@@ -33,6 +42,7 @@ class CommitLogTest {
     @TempDir
     private Path directory;
 
+    private final CountingDisk disk = new CountingDisk();
     private StorageSettings settings;
 
     @BeforeEach
@@ -66,7 +76,7 @@ class CommitLogTest {
     private CommitLog open(StorageSettings with, Supplier<LogPause> pause) throws IOException {
         LogRecovery.Result found = recover(new ArrayList<>());
         LogWriter writer = new LogWriter(
-                Disk.REAL,
+                disk,
                 directory.resolve("log"),
                 with,
                 SALT,
@@ -163,5 +173,93 @@ class CommitLogTest {
         queue.start();
         queue.close();
         assertThat(queue.stalledNanos()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SYNC, false, 1", "INTERVAL, false, 0", "INTERVAL, true, 1"})
+    void an_entry_is_fsynced_before_its_acknowledgement_if_the_durability_or_a_promise_needs_that(
+            Durability durability, boolean isPromise, int fsyncs) throws IOException {
+        try (CommitLog log = open(settings.withDurability(durability, 3_600_000))) {
+            log.start();
+            Fixture.await(append(log, mutation(1, 10)));
+            int before = disk.fsynced;
+            CompletableFuture<Integer> atAcknowledgement = new CompletableFuture<>();
+
+            log.append(
+                    LogEntry.of(List.of(isPromise ? new Mutation.PromiseFence(1, PurgeFence.of(9)) : mutation(2, 10))),
+                    outcome -> atAcknowledgement.complete(disk.fsynced));
+
+            assertThat(Fixture.await(atAcknowledgement) - before).isEqualTo(fsyncs);
+        }
+    }
+
+    @Test
+    void an_fsync_covers_all_earlier_entries_even_if_the_log_is_paused() throws Exception {
+        try (CommitLog log = open(settings.withDurability(Durability.INTERVAL, 3_600_000), () -> LogPause.COPY)) {
+            log.start();
+            append(log, mutation(1, 10));
+            log.fsync();
+            int before = disk.fsynced;
+            CompletableFuture<PersistCallback.Outcome> outcome = append(log, mutation(2, 10));
+
+            log.fsync();
+
+            assertThat(outcome).isCompletedWithValue(PersistCallback.Outcome.DURABLE);
+            assertThat(disk.fsynced).isEqualTo(before + 1);
+        }
+    }
+
+    @Test
+    void a_state_is_logged_whole_if_the_full_queue_has_refused_the_base_of_its_delta() throws IOException {
+        Version large = state(1, Fixture.noise(1, 20_000)).siblings().getFirst();
+        VersionSet base = Register.proposed(new Ballot(1, 7, 1), large, Bytes.EMPTY, null, Bytes.EMPTY);
+        VersionSet next = Register.promising(base, new Ballot(2, 7, 0));
+        try (CommitLog log = open(withQueue(1_000))) {
+            CompletableFuture<PersistCallback.Outcome> first = append(log, mutation(1, 10));
+            assertThat(log.append(LogEntry.of(List.of(set(2, base))), outcome -> {}))
+                    .isFalse();
+            log.start();
+            Fixture.await(first);
+
+            append(log, new Mutation.SetState(2, Fixture.key(2), next, StateDeltas.between(base, next)));
+        }
+
+        List<Mutation> found = new ArrayList<>();
+        recover(found);
+        assertThat(found).containsExactly(mutation(1, 10), set(2, next));
+    }
+
+    /** They may hold deltas against the states of the refused group. */
+    @Test
+    void entries_that_wait_behind_a_group_without_room_are_refused_with_it() throws IOException {
+        try (CommitLog log = open(withQueue(16 << 20))) {
+            disk.full = true;
+            CompletableFuture<Integer> stillQueued = new CompletableFuture<>();
+            log.append(
+                    LogEntry.of(List.of(mutation(1, 4 << 20))), outcome -> stillQueued.complete(log.queuedMutations()));
+            CompletableFuture<PersistCallback.Outcome> behind = append(log, mutation(2, 10));
+
+            log.start();
+
+            assertThat(Fixture.await(stillQueued)).isZero();
+            assertThat(Fixture.await(behind)).isEqualTo(PersistCallback.Outcome.FULL);
+        }
+    }
+
+    @Test
+    void a_closed_log_takes_no_entry_that_it_would_never_answer() throws IOException {
+        CommitLog log = open(settings);
+        log.start();
+        log.close();
+
+        assertThat(log.append(LogEntry.of(List.of(mutation(1, 10))), outcome -> {}))
+                .isFalse();
+    }
+
+    private static CompletableFuture<PersistCallback.Outcome> append(CommitLog log, Mutation mutation) {
+        CompletableFuture<PersistCallback.Outcome> outcome = new CompletableFuture<>();
+        assertThat(log.append(LogEntry.of(List.of(mutation)), outcome::complete))
+                .isTrue();
+        return outcome;
     }
 }

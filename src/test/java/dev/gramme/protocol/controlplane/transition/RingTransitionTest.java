@@ -6,14 +6,18 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.protocol.dataplane.TransitionCluster;
+import dev.gramme.protocol.message.cluster.RingSnapshot;
 import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.BitSet;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A fourth node joins, and reports arrive that are late or belong to another change. */
 class RingTransitionTest {
@@ -69,6 +73,99 @@ class RingTransitionTest {
         assertThat(transition.phase()).isEqualTo(Phase.LOCKED);
         catchUp(1);
         assertThat(transition.phase()).isEqualTo(Phase.READY);
+    }
+
+    @Test
+    void a_node_stays_prepared_until_it_has_received_every_partition_that_it_gains() {
+        BitSet gained = four.gainedPartitions(four.id(4));
+        prepare();
+        gained.stream().skip(1).forEach(partition -> transition.received(present.id(), partition));
+        reportAll(Phase.PREPARED);
+        assertThat(transition.phase()).isEqualTo(Phase.PREPARED);
+
+        transition.received(present.id(), gained.nextSetBit(0));
+        reportAll(Phase.PREPARED);
+        assertThat(transition.phase()).isEqualTo(Phase.RECEIVED);
+    }
+
+    @Test
+    void a_change_that_is_held_back_cannot_be_locked() {
+        transition.holdBack(present.id());
+        reach(Phase.RECEIVED);
+        assertThat(transition.phase()).isEqualTo(Phase.PREPARED);
+
+        transition.holdBack(null);
+        reportAll(Phase.RECEIVED);
+        assertThat(transition.phase()).isEqualTo(Phase.LOCKED);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PREPARED", "RECEIVED"})
+    void a_node_leaves_its_proposal_only_for_a_higher_one_and_only_until_it_has_locked_it(Phase ofAll) {
+        reach(ofAll);
+        Proposal higher = four.propose(four.nodes.ids);
+
+        assertThat(transition.offer(abandoned, progress)).isFalse();
+        assertThat(transition.offer(higher, progress)).isEqualTo(ofAll == Phase.PREPARED);
+    }
+
+    /** Writes that began under the previous proposal may still miss the new owners. */
+    @Test
+    void a_higher_proposal_waits_for_earlier_requests_and_copies_everything_again() {
+        reach(Phase.PREPARED);
+
+        transition.offer(four.propose(four.nodes.ids), progress);
+        transition.advance(progress);
+
+        assertThat(transition.phase()).isNull();
+        assertThat(transition.received()).isEqualTo(new BitSet());
+    }
+
+    @Test
+    void a_locked_node_stops_waiting_for_a_member_that_was_excluded_later() {
+        reach(Phase.RECEIVED);
+
+        transition.offer(present.without(new TreeSet<>(List.of(four.id(2)))), progress);
+        transition.offer(present, progress);
+
+        assertThat(transition.topology().requiredMembers()).doesNotContain(four.id(2));
+        assertThat(transition.phase()).isEqualTo(Phase.LOCKED);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_restarted_node_reads_from_the_new_owners_only_if_it_was_ready(Phase phase) {
+        transition.resume(new PersistedTopology(
+                new RingSnapshot(four.settled, present, List.of()), phase, new BitSet(), new TreeMap<>(), 0, false));
+
+        assertThat(transition.topology().readRing()).isEqualTo(phase == Phase.READY ? four.target() : four.settled);
+    }
+
+    @Test
+    void a_higher_proposal_that_gives_the_node_more_partitions_needs_them_all() {
+        reach(Phase.PREPARED);
+        int gainedBefore = transition.gained();
+        Proposal higher = four.propose(four.nodes.ids.subList(1, 4));
+
+        transition.offer(higher, progress);
+        IntStream.range(0, gainedBefore).forEach(partition -> transition.received(higher.id(), partition));
+        four.nodes.ids.forEach(
+                id -> progress.put(id, new TransitionProgress(higher.base(), higher.id(), Phase.PREPARED, 0, 0, 0, 0)));
+        prepare();
+
+        assertThat(transition.phase()).isEqualTo(Phase.PREPARED);
+    }
+
+    private void prepare() {
+        catchUp(0);
+        catchUp(1);
+    }
+
+    /** This node receives its partitions, and all report the phase. */
+    private void reach(Phase ofAll) {
+        prepare();
+        IntStream.range(0, 8).forEach(partition -> transition.received(present.id(), partition));
+        reportAll(ofAll);
     }
 
     private void catchUp(int loop) {
