@@ -15,6 +15,7 @@ import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.hedge.Backlog;
 import dev.gramme.protocol.core.hedge.Hedging;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
@@ -417,17 +418,20 @@ public final class ForwardedCommand extends Operation {
 
     /**
      * The last candidate has not answered in time. A further one that is just as slow would only get more load, so the
-     * put passes it over, and looks again later if no other takes it.
+     * put passes it over, and looks again later if no other takes it. Shortly before the deadline it asks even those.
      */
     private void timedOut(EventContext event) {
         ForwardAttempt last = candidates.silent().getLast();
         List<NodeId> nodes = ReplicaSelector.coordinators(request, event, context);
-        boolean isAnyPassedOver = nodes.removeIf(
-                node -> candidates.mayTry(node, event) && context.isJustAsSlow(node, last.kind, last.sentNanos, event));
+        long heededUntilNanos = Backlog.heededUntilNanos(last.sentNanos, request.deadlineNanos());
+        boolean isAnyPassedOver = event.nanos() < heededUntilNanos
+                && nodes.removeIf(node ->
+                        candidates.mayTry(node, event) && context.isJustAsSlow(node, last.kind, last.sentNanos, event));
         tryNext(nodes, event);
         if (isAnyPassedOver && phase == Phase.NO_CANDIDATE_LEFT) {
             phase = Phase.WAITING;
-            retryNanos = event.nanosIn(context.limits().replicaTimeoutMillis());
+            retryNanos =
+                    Math.min(heededUntilNanos, event.nanosIn(context.limits().replicaTimeoutMillis()));
         }
     }
 

@@ -7,9 +7,11 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.core.hedge.Backlog;
 import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.core.hedge.RetryTimeout;
 import dev.gramme.protocol.core.replica.WriteResult;
@@ -97,17 +99,24 @@ final class VersionSender {
         attempt.dueNanos = event.nanosIn(Math.max(idleMillis, underLoadMillis));
     }
 
-    /** Gives up on a silent node, so that the plan looks for a fallback, unless all of those are just as slow. */
+    /**
+     * Gives up on a silent node, so that the plan looks for a fallback, unless all of those are just as slow. A put
+     * that lacks its quorum shortly before the deadline asks even those.
+     */
     void timedOut(WriteAttempt attempt, WritePlan plan, boolean isAnswered, EventContext event) {
         if (isAnswered && extendTimer(attempt, event)) {
             return;
         }
+        long heededUntilNanos =
+                isAnswered ? Operation.NEVER : Backlog.heededUntilNanos(attempt.sentNanos, put.deadlineNanos());
         if (plan.findsFallback(
-                event.cluster().view(),
-                node -> context.isJustAsSlow(node, RequestKind.STORE, attempt.sentNanos, event))) {
+                        event.cluster().view(),
+                        node -> context.isJustAsSlow(node, RequestKind.STORE, attempt.sentNanos, event))
+                || event.nanos() >= heededUntilNanos) {
             attempt.state = State.LATE;
         } else {
             startTimer(attempt, event);
+            attempt.dueNanos = Math.min(attempt.dueNanos, heededUntilNanos);
         }
     }
 

@@ -16,6 +16,14 @@ public final class Backlog {
 
     private final Deque<Long> sentNanos = new ArrayDeque<>();
 
+    /**
+     * Returns until when a put passes over the nodes that are just as slow as a silent one. Their backlogs may stem
+     * from links that have lost requests and work again, so the last quarter of its time is left for them.
+     */
+    public static long heededUntilNanos(long sentToSilentNanos, long deadlineNanos) {
+        return deadlineNanos - (deadlineNanos - sentToSilentNanos) / 4;
+    }
+
     public void sent(long nowNanos) {
         sentNanos.addLast(nowNanos);
     }

@@ -6,13 +6,18 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** When all replicas are slow, hints would only add to their load. */
 class PutsUnderOverloadTest {
@@ -62,6 +67,31 @@ class PutsUnderOverloadTest {
     void a_silent_replica_is_replaced_after_half_of_the_timeout_at_the_latest() {
         cluster.silentlyDown(cluster.ids.getLast());
         assertThat(hintsOfPuts(RequestOptions.DEFAULT_TIMEOUT_MILLIS / 2 + 100)).isEqualTo(PUTS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_put_asks_the_nodes_that_seem_just_as_slow_because_their_links_have_lost_requests(boolean atOwner) {
+        MiniCluster healed = new MiniCluster(4, 3);
+        Key key = Key.of("b", "k");
+        List<NodeId> owners = healed.owners(key);
+        NodeId asked = atOwner ? owners.getFirst() : healed.nonOwner(key);
+        healed.lost = flight -> true;
+        for (int i = 0; i < 12; i++) {
+            PutCommand put = healed.command(key, CausalContext.EMPTY, "lost");
+            healed.send(asked, MiniCluster.with(put, MiniCluster.options(0, 0, !atOwner, 60_000)));
+        }
+        healed.pass(5_000);
+        Set<NodeId> silent = atOwner ? Set.copyOf(owners) : new HashSet<>();
+        // A forwarded put finds its first candidate silent.
+        healed.lost = flight -> (silent.isEmpty() && silent.add(flight.to()))
+                || (silent.contains(flight.to()) && !flight.to().equals(asked));
+
+        PutCommand put = healed.command(key, CausalContext.EMPTY, "v");
+        long request = healed.send(asked, MiniCluster.with(put, MiniCluster.options(0, 0, !atOwner, 3_000)));
+        healed.pass(3_100);
+
+        assertThat(healed.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
     }
 
     @Test
