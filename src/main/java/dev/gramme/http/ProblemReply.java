@@ -5,6 +5,7 @@ import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.request.Failure;
 import dev.gramme.runtime.beans.NotReadyException;
+import dev.gramme.runtime.beans.UnsavedChangeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Map;
@@ -80,6 +81,11 @@ public final class ProblemReply {
         if (failure instanceof NotReadyException) {
             return Problem.of(ProblemKind.NOT_READY, String.valueOf(failure.getMessage()))
                     .withOutcome(Problem.FAILED);
+        }
+        if (failure instanceof UnsavedChangeException) {
+            return Problem.of(ProblemKind.INDETERMINATE, String.valueOf(failure.getMessage()))
+                    .withHint("Send the request to another node, or repeat it once this disk has room.")
+                    .withOutcome(Problem.INDETERMINATE);
         }
         LOG.errorf(
                 failure,

@@ -11,6 +11,7 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.QuorumLimit;
+import dev.gramme.runtime.beans.UnsavedChangeException;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.LoopRequest;
 import dev.gramme.runtime.loops.TableLoop;
@@ -85,6 +86,12 @@ final class LocalBuckets implements Buckets {
                     }
                     if (!answer.error().isEmpty()) {
                         throw new IllegalArgumentException(answer.error());
+                    }
+                    // The disk has refused the change. The node keeps using it, because it may be meant to make room,
+                    // but a restart would undo it unless another member has it by then. So don't acknowledge it.
+                    if (environment.hasUnsavedBuckets()) {
+                        throw new UnsavedChangeException("this node uses the new properties of the bucket "
+                                + properties.bucket() + ", but could not write them to its disk");
                     }
                     return answer.properties();
                 });

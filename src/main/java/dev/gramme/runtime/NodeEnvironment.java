@@ -235,6 +235,10 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
         connections().loops().executeOnAll(new DataEvent.BucketsChanged(published));
     }
 
+    boolean hasUnsavedBuckets() {
+        return persistedBuckets.isBehind();
+    }
+
     private void saveBuckets() {
         boolean isRetry = persistedBuckets.isBehind();
         try {

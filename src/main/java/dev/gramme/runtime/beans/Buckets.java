@@ -45,7 +45,8 @@ public interface Buckets extends NodeClock {
 
     /**
      * Sets the named properties of a bucket that holds no table; the other nodes learn of them soon after. Fails with
-     * {@link IllegalArgumentException} if the properties are not valid.
+     * {@link IllegalArgumentException} if the properties are not valid, and with {@link UnsavedChangeException} if they
+     * are in use but the disk has refused them.
      */
     Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named);
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * each other only a small part of the catalogue for each change.
  */
 public final class CatalogueKeepsChanges {
-    /** @param isUnwritten whether the disk of the node that acknowledged it had no byte left */
+    /** @param isUnwritten whether the node's disk had no byte left, so that it may act but is not acknowledged */
     private record Setting(
             NodeId node,
             BucketProperties asked,
@@ -85,10 +85,12 @@ public final class CatalogueKeepsChanges {
             findings.add(messages + " messages have carried " + sentBuckets + " buckets");
         }
         for (Setting setting : settings) {
+            if (setting.isUnwritten()) {
+                continue;
+            }
             // A property is acknowledged by the one node that was asked.
             Excuse excuse = history.losses().excuseForDisk(setting.node(), setting.atNanos());
-            judge(violation(setting, all), setting.isUnwritten() ? Excuse.DISK_REFUSES : excuse, history)
-                    .ifPresent(findings::add);
+            judge(violation(setting, all), excuse, history).ifPresent(findings::add);
         }
         for (TableAgreement.Agreed change : tableChanges) {
             String bucket = Objects.requireNonNull(change.after()).bucket();
