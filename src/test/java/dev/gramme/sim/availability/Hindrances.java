@@ -13,16 +13,25 @@ import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.disk.SimDisk;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
+import dev.gramme.sim.network.SimNetwork;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
-/** Everything that has kept nodes from serving one request, at any moment since it began. */
+/**
+ * Everything that has kept nodes from serving one request, at any moment since it began. A slow disk or a late message
+ * only delays a node, and hinders it only if the request has no time to wait for it.
+ */
 final class Hindrances {
     /** With any other hindrance, a node refuses at once. */
     private static final Set<Excuse> SILENCING = EnumSet.of(
@@ -33,12 +42,20 @@ final class Hindrances {
             Excuse.NODE_RETURNING,
             Excuse.NOT_IN_RING);
 
+    /** A request may wait for a read, for the fsync in progress, and for its own. */
+    private static final int DISK_STEPS = 3;
+
     private final SimCluster cluster;
     private final Recoveries recoveries;
     private final Demands request;
     private final NodeProcess asked;
     private final long beganNanos;
     private final SortedMap<NodeId, Set<Excuse>> byNode = new TreeMap<>();
+    private final SortedMap<NodeId, Map<Excuse, Long>> delaysMillis = new TreeMap<>();
+    private final Set<NodeId> forwardedTo = new HashSet<>();
+
+    /** Nodes that are delayed by at most this time count as unhindered. */
+    private long awaitedMillis;
 
     Hindrances(SimCluster cluster, Recoveries recoveries, Demands request, NodeProcess asked) {
         this.cluster = cluster;
@@ -52,19 +69,68 @@ final class Hindrances {
         byNode.computeIfAbsent(node, first -> EnumSet.noneOf(Excuse.class)).add(hindrance);
     }
 
+    /** Of each cause, the longest delay counts. */
+    void delay(NodeId node, Excuse cause, long millis) {
+        delaysMillis.computeIfAbsent(node, first -> new EnumMap<>(Excuse.class)).merge(cause, millis, Math::max);
+    }
+
+    /** The request and its reply may both take as long as this message. */
+    void noteMessage(NodeId node, long lateMillis) {
+        if (lateMillis == SimNetwork.Observer.LOST) {
+            add(node, Excuse.MESSAGE_LOST);
+        } else if (lateMillis > 0) {
+            delay(node, Excuse.MESSAGE_LOST, 2 * lateMillis);
+        }
+    }
+
+    private long delayMillis(NodeId node) {
+        return delaysMillis.getOrDefault(node, Map.of()).values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+
+    /**
+     * Returns the request's excuse, or null if it could have succeeded either without the delayed nodes or by waiting
+     * for the faster of them.
+     *
+     * @param judge gives the excuse of a request that waits so many milliseconds for them
+     */
+    @Nullable
+    Excuse excuse(LongFunction<@Nullable Excuse> judge) {
+        Excuse excuse = judge.apply(0);
+        for (NodeId node : delaysMillis.keySet()) {
+            awaitedMillis = delayMillis(node);
+            excuse = excuse == null || judge.apply(awaitedMillis) == null ? null : excuse;
+        }
+        awaitedMillis = 0;
+        return excuse;
+    }
+
     Set<Excuse> of(NodeId node) {
-        return byNode.getOrDefault(node, Set.of());
+        Set<Excuse> lasting = byNode.getOrDefault(node, Set.of());
+        if (!delaysMillis.containsKey(node) || delayMillis(node) <= awaitedMillis) {
+            return lasting;
+        }
+        Set<Excuse> all = EnumSet.copyOf(delaysMillis.get(node).keySet());
+        all.addAll(lasting);
+        return all;
     }
 
     boolean mayBeSilent(NodeId node) {
-        return byNode.containsKey(node) && !Collections.disjoint(of(node), SILENCING);
+        return !Collections.disjoint(of(node), SILENCING);
+    }
+
+    private boolean mayNeverAnswer(SimNode node) {
+        return !isAsked(node)
+                && byNode.get(node.id()) instanceof Set<Excuse> lasting
+                && !Collections.disjoint(lasting, SILENCING);
     }
 
     boolean isOutOfReach(NodeId node) {
         return of(node).contains(Excuse.NODE_DOWN) || of(node).contains(Excuse.NODE_CUT_OFF);
     }
 
-    /** Adds the present hindrances of these nodes, and returns those that have answered promptly so far. */
+    /** Adds the present hindrances of these nodes, and returns those that may still be counted on. */
     List<SimNode> observe(Set<NodeId> members) {
         List<SimNode> answering = new ArrayList<>();
         for (NodeId id : members) {
@@ -83,14 +149,19 @@ final class Hindrances {
         for (SimNode viewer : answering) {
             answering.forEach(other -> observePair(viewer, other));
         }
-        answering.removeIf(node -> mayBeSilent(node.id()) && !isAsked(node));
+        answering.removeIf(this::mayNeverAnswer);
         return answering;
     }
 
     private void observeDisk(SimNode node) {
         SimDisk disk = node.disk();
         int partition = request.partition();
-        addIf(disk.lags(), node, Excuse.DISK_SLOW);
+        if (disk.lags()) {
+            disk.lagMillis()
+                    .ifPresentOrElse(
+                            millis -> delay(node.id(), Excuse.DISK_SLOW, DISK_STEPS * millis),
+                            () -> add(node.id(), Excuse.DISK_SLOW));
+        }
         addIf(
                 disk.readErrors().affects(partition)
                         || disk.corruptStates().isAny(partition)
@@ -143,10 +214,11 @@ final class Hindrances {
                         other -> other.disk().visible().promisedFence(partition).isNewerThan(known));
     }
 
-    /** A joining node stores nothing until every member has told it which tombstones were purged. */
+    /** A joining node stores nothing until it is told which tombstones were purged. Only then is it prepared. */
     private boolean mayLackFences(NodeId node, Topology topology) {
         Set<NodeId> members = topology.settled().memberIds();
         return !members.contains(node)
+                && topology.phase() == null
                 && !(recoveries.isCalmFor(node)
                         && cluster.network().splits().isEmpty()
                         && members.stream()
@@ -157,7 +229,7 @@ final class Hindrances {
 
     /** If one node is wrong about another, the request can count on only one of them. */
     private void observePair(SimNode viewer, SimNode other) {
-        if (!request.isPut() && !isAsked(viewer) && !isAsked(other)) {
+        if (!mayCoordinate(viewer.id()) && !mayCoordinate(other.id())) {
             return;
         }
         ClusterView view = viewer.process().view();
@@ -171,11 +243,13 @@ final class Hindrances {
                 && (request.isPut() && !other.disk().isKnownFull() ? view.mayStore(id) : view.mayAnswer(id))
                 && view.topology().latest().version()
                         >= own.topology().settled().version();
-        if (isKnown || (mayBeSilent(viewer.id()) && !isAsked(viewer)) || (mayBeSilent(id) && !isAsked(other))) {
+        if (isKnown || mayNeverAnswer(viewer) || mayNeverAnswer(other)) {
             return;
         }
-        boolean blamesOther =
-                isAsked(viewer) || (!isAsked(other) && recoveries.absentNanos(other) >= recoveries.absentNanos(viewer));
+        Comparator<SimNode> byBlame = Comparator.<SimNode, Boolean>comparing(node -> !isAsked(node))
+                .thenComparing(node -> delaysMillis.containsKey(node.id()))
+                .thenComparingLong(recoveries::absentNanos);
+        boolean blamesOther = byBlame.compare(other, viewer) >= 0;
         SimNode blamed = blamesOther ? other : viewer;
         addIf(!view.serves(id), blamed, Excuse.NOT_IN_RING);
         addIf(recoveries.mayBeMisjudged(viewer) || recoveries.mayBeMisjudged(other), blamed, Excuse.NODE_RETURNING);
@@ -187,6 +261,15 @@ final class Hindrances {
         return Collections.min(
                 List.of(one, other),
                 Comparator.<NodeId, Boolean>comparing(owners::contains).thenComparing(Comparator.naturalOrder()));
+    }
+
+    boolean mayCoordinate(NodeId node) {
+        return node.equals(asked.node()) || forwardedTo.contains(node);
+    }
+
+    /** The nodes to which the asked one has forwarded a command for the key. The caller adds them. */
+    Set<NodeId> forwardedTo() {
+        return forwardedTo;
     }
 
     private boolean isAsked(SimNode node) {
@@ -201,6 +284,6 @@ final class Hindrances {
 
     @Override
     public String toString() {
-        return byNode.toString();
+        return byNode + (delaysMillis.isEmpty() ? "" : ", delayed by ms " + delaysMillis);
     }
 }

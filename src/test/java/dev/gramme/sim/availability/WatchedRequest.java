@@ -9,9 +9,11 @@ import dev.gramme.sim.availability.PlainRequest.Need;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.network.SimNetwork;
 import dev.gramme.sim.scenario.Feature;
 import java.util.Collection;
 import java.util.Collections;
@@ -46,10 +48,10 @@ public final class WatchedRequest {
     private final Set<ClusterView> views = Collections.newSetFromMap(new IdentityHashMap<>());
     private final Set<Long> messageIds = new HashSet<>();
     private final Set<NodeId> crowded = new HashSet<>();
+    private final Set<NodeId> contacted = new HashSet<>();
     private long hopMillis;
     private boolean hasDamagedOwner;
     private boolean wasCalledInvalid;
-    private boolean wasForwarded;
 
     public WatchedRequest(SimCluster cluster, Recoveries recoveries, NodeProcess asked, PlainRequest request) {
         this.cluster = cluster;
@@ -97,25 +99,48 @@ public final class WatchedRequest {
         }
     }
 
-    /** A lost or late message about the key hinders the node that was asked for something. */
-    public void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
-        if (message instanceof Message.KeyRequest about && about.key().equals(request.key())) {
+    /** A lost or late message that may belong to the request hinders the node that was asked for something. */
+    public void sent(NodeId from, NodeId to, Message message, long lateMillis) {
+        if (message instanceof Message.KeyRequest about && mayBeOwn(from, about)) {
             messageIds.add(about.id());
-            wasForwarded |= about instanceof Message.CoordinatePut && from.equals(asked.node());
-            if (!isTimely) {
-                hindrances.add(to, Excuse.MESSAGE_LOST);
+            contacted.add(to);
+            if (about instanceof Message.CoordinatePut
+                    && from.equals(asked.node())
+                    && hindrances.forwardedTo().add(to)) {
+                observe();
             }
+            noteMessage(to, lateMillis);
         } else if (message instanceof Message.KeyReply reply && messageIds.contains(reply.id())) {
             wasCalledInvalid |= reply instanceof Message.CoordinatePutReply(long id, PutOutcome.Failed failed)
                     && failed.failure().isSameEverywhere();
-            if (!isTimely) {
-                hindrances.add(from, Excuse.MESSAGE_LOST);
-            }
+            noteMessage(from, lateMillis);
+        }
+    }
+
+    private boolean mayBeOwn(NodeId from, Message.KeyRequest message) {
+        return message.key().equals(request.key())
+                && (request.isPut()
+                        ? hindrances.mayCoordinate(from)
+                        : from.equals(asked.node()) && message instanceof Message.ReplicaGet);
+    }
+
+    /** A get asks a silent replica again, so a message that is lost early only delays it. */
+    private void noteMessage(NodeId node, long lateMillis) {
+        long ageMillis = (cluster.timeline().nowNanos() - beganNanos) / Timeline.MILLI;
+        if (lateMillis == SimNetwork.Observer.LOST && !request.isPut()) {
+            long far = cluster.sites().roundTripMillis();
+            hindrances.delay(node, Excuse.MESSAGE_LOST, WorstCase.repeatMillis(ageMillis, far));
+        } else {
+            hindrances.noteMessage(node, lateMillis);
         }
     }
 
     /** Returns why the request may have failed; null if it had to succeed. */
     public @Nullable Excuse excuse(Object outcome) {
+        return hindrances.excuse(delayMillis -> excuse(outcome, delayMillis));
+    }
+
+    private @Nullable Excuse excuse(Object outcome, long delayMillis) {
         if (isCrowded()) {
             return Excuse.OVERLOADED;
         }
@@ -131,15 +156,18 @@ public final class WatchedRequest {
             }
         }
         for (Need need : needs) {
-            Collection<NodeId> candidates = needsOwners() ? need.owners() : members;
+            Collection<NodeId> candidates = request.options().strict() ? need.owners() : members;
             if (count(candidates, this::counts) < need.count()) {
                 return firstHindrance(candidates).orElse(Excuse.NOT_IN_RING);
+            }
+            if (needsIntactOwner() && count(need.owners(), this::counts) == 0) {
+                return firstHindrance(need.owners()).orElse(Excuse.NOT_IN_RING);
             }
         }
         if (request.isLocal() && excuseForLocal() instanceof Excuse local) {
             return local;
         }
-        return excuseByTime(outcome);
+        return excuseByTime(outcome, delayMillis);
     }
 
     /** A put waits for its coordinator's disk. A get asks other replicas instead. */
@@ -169,13 +197,13 @@ public final class WatchedRequest {
                 && request.options().timeoutMillis() >= 3_000;
     }
 
-    /** A get can't count on a fallback in place of an owner that has lost its replica or can't read it. */
-    private boolean needsOwners() {
-        return request.options().strict() || (hasDamagedOwner && !request.isPut());
+    /** If an owner has lost its replica or can't read it, only another owner can tell a get that the key is missing. */
+    private boolean needsIntactOwner() {
+        return hasDamagedOwner && !request.isPut();
     }
 
     private boolean counts(NodeId node) {
-        if (request.isPut() || needsOwners()) {
+        if (request.isPut() || request.options().strict()) {
             return hindrances.of(node).isEmpty();
         }
         // The asked node reads its own hints only once it is among the first N nodes that it takes for up.
@@ -184,7 +212,9 @@ public final class WatchedRequest {
                 && views.stream()
                         .anyMatch(view ->
                                 view.forReads(request.partition()).spare().contains(node));
-        return !isSpare && Set.of(Excuse.COPY_INCOMPLETE).containsAll(hindrances.of(node));
+        return !isSpare
+                && (hindrances.of(node).isEmpty()
+                        || (!hasDamagedOwner && hindrances.of(node).equals(Set.of(Excuse.COPY_INCOMPLETE))));
     }
 
     /** A change of zones adds quorums in other sites, and a site's only owner needs a second disk nearby. */
@@ -199,37 +229,48 @@ public final class WatchedRequest {
                 : null;
     }
 
-    private @Nullable Excuse excuseByTime(Object outcome) {
+    private @Nullable Excuse excuseByTime(Object outcome, long delayMillis) {
         boolean needsLastResorts = needsLastResorts();
-        WorstCase worst = worstCase(needsLastResorts);
+        WorstCase worst = worstCase(needsLastResorts, delayMillis);
         boolean mayTakeOver = owners().contains(asked.node()) || needsLastResorts;
-        boolean isUnknown = outcome instanceof PutOutcome.Indeterminate && wasForwarded;
+        boolean isUnknown = outcome instanceof PutOutcome.Indeterminate
+                && !hindrances.forwardedTo().isEmpty();
         if (isUnknown && request.mayBeInvalid() && mayTakeOver && worst.silentOwners() + worst.refusing() > 0) {
             // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".
             return Excuse.WRITE_REFUSED;
         }
         int timeout = request.options().timeoutMillis();
+        int silentCoordinators = count(hindrances.forwardedTo(), node -> isSilent(node, needsLastResorts));
         boolean hasTime = request.isPut()
-                ? worst.putEndsWithin(timeout, count(owners(), this::isTrusted) > 0, needsLastResorts)
+                ? worst.putEndsWithin(
+                        timeout, !hindrances.forwardedTo().isEmpty(), silentCoordinators, needsLastResorts)
                 : worst.getEndsWithin(timeout);
         return hasTime ? null : Excuse.DEADLINE_TOO_SHORT;
     }
 
-    private WorstCase worstCase(boolean needsLastResorts) {
-        boolean asksSuspects = needsLastResorts && count(members, node -> counts(node) && !isTrusted(node)) > 0;
-        Predicate<NodeId> isSilent = node -> (hindrances.mayBeSilent(node)
-                        || (request.isPut() && crowded.contains(node)))
-                && !mustBeAvoided(node)
-                && views.stream().anyMatch(view -> asksSuspects ? view.mayAnswer(node) : isPreferred(node, view));
+    private WorstCase worstCase(boolean needsLastResorts, long delayMillis) {
+        Predicate<NodeId> isSilent = node -> isSilent(node, needsLastResorts);
         Collection<NodeId> tried = needsLastResorts && !request.options().strict() ? members : owners();
         int silentOwners = count(owners(), isSilent);
         long far = cluster.sites().roundTripMillis();
         return new WorstCase(
                 2 * hopMillis + (request.isLocal() && !cluster.scenario().has(Fault.CHANGE_ZONE) ? 0 : far),
                 far,
+                delayMillis,
                 silentOwners,
                 count(tried, isSilent) - silentOwners,
                 count(tried, node -> !hindrances.of(node).isEmpty() && !hindrances.mayBeSilent(node)));
+    }
+
+    /** Whether the request has waited for a hindered node that it had no reason to avoid. */
+    private boolean isSilent(NodeId node, boolean needsLastResorts) {
+        if (!(contacted.contains(node) || node.equals(asked.node()))
+                || !(hindrances.mayBeSilent(node) || (request.isPut() && crowded.contains(node)))
+                || mustBeAvoided(node)) {
+            return false;
+        }
+        boolean asksSuspects = needsLastResorts && count(members, other -> counts(other) && !isTrusted(other)) > 0;
+        return views.stream().anyMatch(view -> asksSuspects ? view.mayAnswer(node) : isPreferred(node, view));
     }
 
     /** Whether the node is unhindered, and no possible coordinator has suspected it. */
@@ -267,7 +308,7 @@ public final class WatchedRequest {
     @Override
     public String toString() {
         return request + " reached " + asked.node() + " at " + History.seconds(beganNanos) + " and needed " + needs
-                + (needsOwners() ? "" : " or fallbacks") + "; able "
+                + (request.options().strict() ? "" : " or fallbacks") + "; able "
                 + members.stream().filter(this::counts).toList()
                 + ", hindered " + hindrances + ", suspected or taken for down "
                 + members.stream()

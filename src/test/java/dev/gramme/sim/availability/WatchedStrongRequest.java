@@ -46,7 +46,7 @@ public final class WatchedStrongRequest {
     private final long beganNanos;
     private final boolean beganCalm;
     private final Hindrances hindrances;
-    private final Set<Excuse> bearable = new HashSet<>(Set.of(Excuse.MESSAGE_LOST));
+    private final Set<Excuse> bearable = new HashSet<>(Set.of(Excuse.MESSAGE_LOST, Excuse.DISK_REFUSES));
     private final SortedSet<NodeId> involved = new TreeSet<>();
     private final Set<List<NodeId>> quorums = new LinkedHashSet<>();
     private final Set<List<Long>> rings = new LinkedHashSet<>();
@@ -111,7 +111,7 @@ public final class WatchedStrongRequest {
         quorums.addAll(topology.quorums(partition));
         involved.addAll(topology.owners(partition));
         for (NodeId node : involved) {
-            boolean isJoiningOrLeaving = !topology.settled().members().containsKey(node)
+            boolean isJoiningOrLeaving = (!topology.settled().members().containsKey(node) && topology.phase() == null)
                     || !topology.latest().members().containsKey(node);
             if (!topology.serves(node) || (node.equals(asked.node()) && isJoiningOrLeaving)) {
                 hindrances.add(node, Excuse.NOT_IN_RING);
@@ -146,29 +146,34 @@ public final class WatchedStrongRequest {
     }
 
     /** Requests for one key share their rounds, so each lost or late message about the key counts. */
-    public void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
+    public void sent(NodeId from, NodeId to, Message message, long lateMillis) {
         if (message instanceof Message.KeyRequest about && about.key().equals(key)) {
             messageIds.add(about.id());
             if (about instanceof VoteRequest.Prepare prepare) {
                 prepared.add(prepare.ballot());
             }
-            if (!isTimely) {
-                hindrances.add(to, Excuse.MESSAGE_LOST);
+            if (about instanceof Message.CoordinatePut
+                    && from.equals(asked.node())
+                    && hindrances.forwardedTo().add(to)) {
+                observe();
             }
+            hindrances.noteMessage(to, lateMillis);
         } else if (message instanceof Message.KeyReply reply
                 && (messageIds.contains(reply.id())
                         || (reply instanceof Vote vote && missedVotes.isAbout(key, vote)))) {
             if (reply instanceof Message.Progress && to.equals(asked.node())) {
                 progressNanos.put(from, cluster.timeline().nowNanos());
             }
-            if (!isTimely) {
-                hindrances.add(from, Excuse.MESSAGE_LOST);
-            }
+            hindrances.noteMessage(from, lateMillis);
         }
     }
 
     /** Returns why the request may have stayed undecided; null if it had to be decided. */
     public @Nullable Excuse excuse() {
+        return hindrances.excuse(this::excuse);
+    }
+
+    private @Nullable Excuse excuse(long delayMillis) {
         if (isCrowded) {
             return Excuse.OVERLOADED;
         }
@@ -188,7 +193,7 @@ public final class WatchedStrongRequest {
         if (hadUnconfirmedWrongTime()) {
             return Excuse.CLOCK_WITHOUT_WITNESS;
         }
-        return excuseByTime();
+        return excuseByTime(delayMillis);
     }
 
     /** Such a node refuses writes that depend on a clock that is not set, or takes them for late. */
@@ -200,9 +205,9 @@ public final class WatchedStrongRequest {
                 .anyMatch(time -> !time.isConfirmed() && time.aheadMillis() != 0);
     }
 
-    private @Nullable Excuse excuseByTime() {
+    private @Nullable Excuse excuseByTime(long delayMillis) {
         List<NodeId> silent = involved.stream().filter(this::maySilentlyPropose).toList();
-        if (silent.isEmpty() && timeoutMillis >= AMPLE_MILLIS && isCalm()) {
+        if (silent.isEmpty() && delayMillis == 0 && timeoutMillis >= AMPLE_MILLIS && isCalm()) {
             return null;
         }
         if (rings.size() > 1) {
@@ -212,7 +217,7 @@ public final class WatchedStrongRequest {
         int refusing = (int) involved.stream()
                 .filter(node -> !isUnhindered(node) && !hindrances.mayBeSilent(node))
                 .count();
-        WorstCase worst = new WorstCase(2 * hopMillis + far, far, silent.size(), 0, refusing);
+        WorstCase worst = new WorstCase(2 * hopMillis + far, far, delayMillis, silent.size(), 0, refusing);
         long progressMillis = silent.stream()
                 .filter(progressNanos::containsKey)
                 .mapToLong(node -> (progressNanos.get(node) - beganNanos) / Timeline.MILLI)
@@ -231,7 +236,7 @@ public final class WatchedStrongRequest {
         boolean isAnyMisjudged = involved.stream()
                 .filter(this::isUnhindered)
                 .anyMatch(other -> ownViews.stream().anyMatch(view -> !view.isWritable(other)));
-        return !node.equals(asked.node())
+        return hindrances.forwardedTo().contains(node)
                 && hindrances.mayBeSilent(node)
                 && !(isCalm() && hindrances.isOutOfReach(node))
                 && ownViews.stream().anyMatch(view -> isAnyMisjudged ? view.mayAnswer(node) : view.isReadable(node));

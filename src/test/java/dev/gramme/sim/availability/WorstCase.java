@@ -6,11 +6,12 @@ package dev.gramme.sim.availability;
  *
  * @param roundTrip the longest between two unhindered nodes
  * @param far what the protocol adds to its timeouts for other sites
- * @param silentOwners hindered owners that may be asked and not answer
+ * @param delay how much longer the slowest node takes for which the request waits
+ * @param silentOwners hindered owners that were asked and may not answer
  * @param silentOthers the same for other nodes, if they may be asked before the quorum is complete
  * @param refusing hindered nodes that answer at once
  */
-record WorstCase(long roundTrip, long far, int silentOwners, int silentOthers, int refusing) {
+record WorstCase(long roundTrip, long far, long delay, int silentOwners, int silentOthers, int refusing) {
     private static final long REPLICA_TIMEOUT = 400;
     private static final long HEDGE = 20;
     private static final long RIVAL_PAUSE = 160;
@@ -20,19 +21,19 @@ record WorstCase(long roundTrip, long far, int silentOwners, int silentOthers, i
     private static final long LOCAL_WORK = 150;
 
     /** See {@code ForwardAttempt.timeoutMillis} and {@code VersionSender.startTimer}. */
-    boolean putEndsWithin(long timeout, boolean hasTrustedOwner, boolean needsLastResorts) {
+    boolean putEndsWithin(long timeout, boolean isForwarded, int silentCoordinators, boolean needsLastResorts) {
         // Each refusal takes a round trip, and so does an offer that has ended on its way.
-        long left = timeout - (refusing + 2) * roundTrip;
-        for (int i = 0; i < silentOwners + (hasTrustedOwner ? 0 : silentOthers); i++) {
+        long left = timeout - (isForwarded ? (refusing + 2) * roundTrip + delay : 0);
+        for (int i = 0; i < silentCoordinators; i++) {
             left = left / 2 - LATE_TIMER;
         }
-        long coordination = roundTrip;
+        long coordination = roundTrip + delay;
         if (needsLastResorts) {
             int timeouts = Math.min(1, silentOwners) + silentOthers;
             coordination += refusing * roundTrip + timeouts * (REPLICA_TIMEOUT + far + LATE_TIMER);
         }
         // The asked node may give up on a working coordinator after half of the time, and begin again itself.
-        return left >= 2 * coordination + LOCAL_WORK;
+        return left >= (isForwarded ? 2 * coordination : coordination + roundTrip) + LOCAL_WORK;
     }
 
     /**
@@ -48,14 +49,28 @@ record WorstCase(long roundTrip, long far, int silentOwners, int silentOthers, i
             long reported = i == 0 && progressMillis >= 0 ? progressMillis + REPLICA_TIMEOUT + 4 * far : 0;
             left -= Math.max(reported, Math.max(left / 2, 4 * far)) + LATE_TIMER;
         }
-        long duel = Math.min(rivalBallots * (RIVAL_PAUSE + 2 * far + 2 * roundTrip), 4 * RIVAL_PAUSE + 20 * roundTrip);
-        return left >= 5 * roundTrip + duel + LOCAL_WORK;
+        long poll = roundTrip + delay;
+        long duel = Math.min(rivalBallots * (RIVAL_PAUSE + 2 * far + 2 * poll), 4 * RIVAL_PAUSE + 20 * poll);
+        return left >= 5 * poll + duel + LOCAL_WORK;
     }
 
     /** See {@code GetSchedule}. A digest that differs costs a second round trip. */
     boolean getEndsWithin(long timeout) {
         long beforeFallbacks = Math.min(REPLICA_TIMEOUT + far, timeout / 2);
         long hedges = (silentOwners + silentOthers) * (HEDGE + LATE_TIMER + roundTrip);
-        return timeout >= beforeFallbacks + hedges + (refusing + 2) * roundTrip + LOCAL_WORK;
+        return timeout >= beforeFallbacks + hedges + (refusing + 2) * roundTrip + 2 * delay + LOCAL_WORK;
+    }
+
+    /**
+     * Returns by when a get has repeated a request that was lost at this age. It repeats after one, three and seven
+     * timeouts, but skips a request that is too young.
+     */
+    static long repeatMillis(long ageMillis, long far) {
+        long timeout = REPLICA_TIMEOUT + far;
+        long repeat = 3 * timeout;
+        while (repeat < 2 * ageMillis + timeout) {
+            repeat = 2 * repeat + timeout;
+        }
+        return repeat + 3 * LATE_TIMER;
     }
 }

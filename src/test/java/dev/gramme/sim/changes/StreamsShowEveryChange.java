@@ -84,6 +84,9 @@ public final class StreamsShowEveryChange {
     /** The keys of the final comparison: those for which neither they nor their shards have lost votes. */
     private final Set<Key> compared = new TreeSet<>();
 
+    /** The writes that a history lacked in the latest comparison, because its shard had lost their events. */
+    private final Set<Acknowledged> excusedWrites = new HashSet<>();
+
     private int shardsToClose;
     private long endNanos = Long.MAX_VALUE;
     private boolean isHeadLost;
@@ -127,6 +130,7 @@ public final class StreamsShowEveryChange {
         isHeadLost = true;
     }
 
+    /** The shard's readers have been told of the loss, or nothing can tell them ({@code changes.md}). */
     void excuseWritesSoFar(Shard shard) {
         excusedNanos[shard.number()] = cluster.timeline().nowNanos();
     }
@@ -250,6 +254,7 @@ public final class StreamsShowEveryChange {
                 && cluster.timeline().nowNanos() < deadline);
         findings.addAll(differences);
         excusedCopies.forEach(key -> cluster.history().tally().excused(getClass(), Excuse.COPIES_LOST));
+        excusedWrites.forEach(write -> cluster.history().tally().excused(getClass(), Excuse.COPIES_LOST));
         return findings;
     }
 
@@ -282,6 +287,7 @@ public final class StreamsShowEveryChange {
         Map<Key, GetOutcome> bucket = readBucket();
         List<String> differences = new ArrayList<>();
         excusedCopies.clear();
+        excusedWrites.clear();
         if (closed.size() != shardsToClose && judges(key -> shards.stream().anyMatch(shard -> isPageOf(shard, key)))) {
             differences.add(closed.size() + " shards are closed, instead of " + shardsToClose);
         }
@@ -312,10 +318,12 @@ public final class StreamsShowEveryChange {
             }
         }
         for (Acknowledged write : writesOf(key)) {
-            boolean isDue = write.sentNanos > excusedNanos[cluster.partitionOf(key) % excusedNanos.length]
-                    && write.nanos < endNanos;
-            if (isHistory && isDue && !write.isDelete && !inChains.contains(write.name)) {
-                differences.add("the history of " + key + " lacks " + write);
+            if (isHistory && write.nanos < endNanos && !write.isDelete && !inChains.contains(write.name)) {
+                if (write.sentNanos > excusedNanos[cluster.partitionOf(key) % excusedNanos.length]) {
+                    differences.add("the history of " + key + " lacks " + write);
+                } else {
+                    excusedWrites.add(write);
+                }
             }
         }
         if (UnsentChanges.areIn(cluster.mergedState(key))) {

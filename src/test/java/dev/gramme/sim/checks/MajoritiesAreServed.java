@@ -47,9 +47,9 @@ public final class MajoritiesAreServed extends LiveChecker {
         inFlight.forEach(request -> request.observeQueue(process));
     }
 
-    void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
-        missedVotes.sent(from, to, message, isTimely);
-        inFlight.forEach(request -> request.sent(from, to, message, isTimely));
+    void sent(NodeId from, NodeId to, Message message, long lateMillis) {
+        missedVotes.sent(from, to, message, lateMillis == 0);
+        inFlight.forEach(request -> request.sent(from, to, message, lateMillis));
     }
 
     /** One request in flight. */

@@ -74,13 +74,13 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         cluster.strongMajorities().queueFilled(process);
     }
 
-    private void sent(NodeId from, NodeId to, Message message, boolean isTimely) {
+    private void sent(NodeId from, NodeId to, Message message, long lateMillis) {
         switch (message) {
-            case Message.Requests bundle -> bundle.all().forEach(part -> sent(from, to, part, isTimely));
-            case Message.Replies bundle -> bundle.all().forEach(part -> sent(from, to, part, isTimely));
+            case Message.Requests bundle -> bundle.all().forEach(part -> sent(from, to, part, lateMillis));
+            case Message.Replies bundle -> bundle.all().forEach(part -> sent(from, to, part, lateMillis));
             default -> {
-                inFlight.forEach(request -> request.sent(from, to, message, isTimely));
-                cluster.strongMajorities().sent(from, to, message, isTimely);
+                inFlight.forEach(request -> request.sent(from, to, message, lateMillis));
+                cluster.strongMajorities().sent(from, to, message, lateMillis);
             }
         }
     }

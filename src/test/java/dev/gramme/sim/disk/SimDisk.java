@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -71,6 +72,7 @@ public final class SimDisk {
     private long slowdown = 1;
     private long stalledUntilNanos;
     private long lagsUntilNanos;
+    private long lagNanos;
     private int bootId;
     private long bytesPerSecond;
     private long writtenBytes;
@@ -292,6 +294,7 @@ public final class SimDisk {
     /** Records the start of an fsync, or of a read of a client's key, that takes this long. */
     public void takes(long nanos) {
         if (nanos > LAG_NANOS) {
+            lagNanos = timeline.nowNanos() < lagsUntilNanos ? Math.max(lagNanos, nanos) : nanos;
             lagsUntilNanos = Math.max(lagsUntilNanos, timeline.nowNanos() + nanos);
         }
     }
@@ -299,6 +302,11 @@ public final class SimDisk {
     /** Whether a slow fsync or read is in progress, or the next fsync fails. */
     public boolean lags() {
         return breaksAtNextFsync || timeline.nowNanos() < lagsUntilNanos;
+    }
+
+    /** If the disk {@link #lags}, returns how long its slowest fsync or read takes; empty if the next fsync fails. */
+    public OptionalLong lagMillis() {
+        return breaksAtNextFsync ? OptionalLong.empty() : OptionalLong.of(lagNanos / Timeline.MILLI);
     }
 
     /** Lets no fsync end within this time. */

@@ -49,26 +49,43 @@ public enum Excuse {
     NODE_DOWN,
     /** A node that the request needed was beyond a network partition. */
     NODE_CUT_OFF,
-    /** A message to or from a node that the request needed was lost or late. */
+    /** A message to or from a node that the request needed was lost, or too late for its deadline. */
     MESSAGE_LOST,
-    /** A disk that the request needed was slow or failing. */
+    /** A disk that the request needed was failing, or too slow for its deadline. */
     DISK_SLOW,
-    /** A disk that the request needed was full or unreadable, or had no byte left for an acknowledged property. */
+    /** A disk that the request needed was full or unreadable. */
     DISK_REFUSES,
     /** An owner that the request needed was still rebuilding or checking its replica. */
     COPY_INCOMPLETE,
-    /** A node that the request needed had just returned, and gossip had not caught up. */
+    /**
+     * A node that the request needed had just returned. It must not trust an old ring, disk or clock, nor take a write
+     * that has waited ({@code evidence.md}), and the others learn of its return only by gossip. {@code torture.md}
+     * states the bounds of these waits, and {@code Recoveries} excuses nothing beyond them.
+     */
     NODE_RETURNING,
     /** A node that the request needed was joining or leaving, or the ring had too few members. */
     NOT_IN_RING,
-    /** The deadline left no time to try the hindered nodes first. */
+    /**
+     * The deadline left no time for the timeouts of the hindered nodes that the request had tried. No store can tell a
+     * silent node from a slow one without waiting. {@code requests.md} states the timeouts and the outcome, and
+     * {@code WorstCase} checks their sum.
+     */
     DEADLINE_TOO_SHORT,
     /** The queue of a node that the request needed was full ({@code bounds.md}). */
     OVERLOADED,
     /** The store refused the write as invalid. {@code ValidWritesAreAccepted} judges whether it was. */
     WRITE_REFUSED,
-    /** The deadline left no time for the pauses of rival proposers. */
+    /**
+     * The deadline left no time for the pauses of rival proposers, which outbid each other ({@code hedging.md}). Safe
+     * consensus can't rule that out (Fischer, Lynch and Paterson 1985). {@code WorstCase} allows a duel four pauses and
+     * twenty polls.
+     */
     PROPOSERS_COMPETED,
-    /** Half of a strong key's owners are destroyed, so the others can't settle on one ballot. */
-    NO_MAJORITY
+    /**
+     * Half of a strong key's owners are destroyed or have lost its data, which ends its guarantees
+     * ({@code guarantees.md}). Only the ballots of the others may then differ.
+     */
+    NO_MAJORITY,
+    /** Without {@code --zone-round-trip}, distant owners may abort a slow transaction ({@code transactions.md}). */
+    ROUND_TRIP_NOT_SET
 }

@@ -196,6 +196,20 @@ enum Mutant {
     DROPS_GETS_AFTER_PAUSE("paused processes", ReachableQuorumsSucceed.class, RequestMutants.DropsGetsAfterPause::new),
     DROPS_GETS_AT_SLOW_DISK(
             "crashes + SLOW_DISK", ReachableQuorumsSucceed.class, RequestMutants.DropsGetsAtSlowDisk::new),
+    DROPS_PUTS_AT_SLOW_DISK(
+            "no faults + SLOW_DISK + STEADY_CLIENT",
+            ReachableQuorumsSucceed.class,
+            RequestMutants.DropsPutsAtSlowDisk::new),
+    IGNORES_LATE_REPLIES(
+            "no faults + DELAY + STEADY_CLIENT",
+            ReachableQuorumsSucceed.class,
+            RequestMutants.IgnoresSlowReplicas::new),
+    JOINER_NEEDS_ALL_MEMBERS(
+            "nodes join and leave while nodes crash",
+            ReachableQuorumsSucceed.class,
+            RequestMutants.JoinerNeedsAllMembers::new),
+    REPEATS_NO_GET(
+            "one replica + DROP + STEADY_CLIENT", ReachableQuorumsSucceed.class, RequestMutants.RepeatsNoGet::new),
     AWAITS_VERDICT_ON_SUSPECTS(
             "crashes + CLEAN_RESTART", ReachableQuorumsSucceed.class, MemberMutants.AwaitsVerdictOnSuspects::new),
     REPLACES_NO_SILENT_REPLICA("crashes", ReachableQuorumsSucceed.class, MemberMutants.ReplacesNoSilentReplica::new),

@@ -32,6 +32,7 @@ class MutantsTest {
             Map.entry(Mutant.PROMISES_DESPITE_HINTS, 2L),
             Map.entry(Mutant.DROPS_EQUAL_NOTICES, 2L),
             Map.entry(Mutant.TAKES_LATE_WRITES_FOR_FRESH, 2L),
+            Map.entry(Mutant.JOINER_NEEDS_ALL_MEMBERS, 3L),
             Map.entry(Mutant.DROPS_GETS_AFTER_PAUSE, 2L),
             Map.entry(Mutant.PURGES_WITHOUT_EVICTED_MEMBER, 2L),
             Map.entry(Mutant.READS_ALL_OWNERS_BUT_THE_EVICTED, 2L),

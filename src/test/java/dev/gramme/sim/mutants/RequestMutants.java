@@ -17,12 +17,15 @@ import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Mutants that change requests and answers. */
 final class RequestMutants {
@@ -66,6 +69,77 @@ final class RequestMutants {
         @Override
         public Event event(NodeId self, Event event) {
             return event instanceof DataEvent.Get && node(self).disk().lags() ? new DataEvent.Tick() : event;
+        }
+    }
+
+    /** An owner drops puts while its own disk is slow, although their deadlines leave time to wait for it. */
+    static final class DropsPutsAtSlowDisk extends KnowsNodes {
+        @Override
+        public Event event(NodeId self, Event event) {
+            SimNode node = node(self);
+            boolean isDropped = event instanceof DataEvent.Put put
+                    && node.disk().lags()
+                    && node.process()
+                            .topology()
+                            .owns(self, node.cluster().partitionOf(put.command().key()));
+            return isDropped ? new DataEvent.Tick() : event;
+        }
+    }
+
+    /** A coordinator ignores the replicas that take longer than 150 ms to store a put. */
+    static final class IgnoresSlowReplicas extends KnowsNodes {
+        private final Map<List<?>, Long> sentNanos = new HashMap<>();
+
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            for (Effect effect : effects) {
+                if (effect instanceof DataEffect.Send send && send.message() instanceof Message.ReplicaPut put) {
+                    sentNanos.put(List.of(self, send.to(), put.id()), nowNanos(self));
+                }
+            }
+            return effects;
+        }
+
+        @Override
+        public Event event(NodeId self, Event event) {
+            boolean isSlow = event instanceof DataEvent.Received(NodeId from, Message.ReplicaPutReply reply)
+                    && sentNanos.get(List.of(self, from, reply.id())) instanceof Long sent
+                    && nowNanos(self) - sent > 150 * Timeline.MILLI;
+            return isSlow ? new DataEvent.Tick() : event;
+        }
+
+        private long nowNanos(NodeId self) {
+            return node(self).cluster().timeline().nowNanos();
+        }
+    }
+
+    /** A joining node stores no put while a member is down, although it knows the purges. */
+    static final class JoinerNeedsAllMembers extends KnowsNodes {
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (!(event instanceof DataEvent.Received received && received.message() instanceof Message.ReplicaPut)) {
+                return event;
+            }
+            SimNode node = node(self);
+            Set<NodeId> members = node.process().topology().settled().memberIds();
+            boolean isRefused = !members.contains(self)
+                    && members.stream().anyMatch(id -> !node.cluster().node(id).isWorking());
+            return isRefused ? new DataEvent.Tick() : event;
+        }
+    }
+
+    /** A get never asks a silent replica again. */
+    static final class RepeatsNoGet implements Tampering {
+        private final Set<List<?>> asked = new HashSet<>();
+
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            List<Effect> kept = new ArrayList<>(effects);
+            kept.removeIf(effect -> effect instanceof DataEffect.Send send
+                    && send.message() instanceof Message.ReplicaGet get
+                    && !asked.add(List.of(self, send.to(), get.id(), get.knownDigest()))
+                    && cause instanceof DataEvent.Tick);
+            return kept;
         }
     }
 

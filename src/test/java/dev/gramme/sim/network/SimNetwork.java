@@ -39,7 +39,10 @@ public final class SimNetwork {
 
     /** Learns whether messages are lost or late, other than by a network partition or a crash. */
     public interface Observer {
-        void sent(NodeId from, NodeId to, Message message, boolean isTimely);
+        long LOST = Long.MAX_VALUE;
+
+        /** @param lateMillis 0 for a timely message, else how long it takes, or {@link #LOST} */
+        void sent(NodeId from, NodeId to, Message message, long lateMillis);
     }
 
     private static final class Link {
@@ -99,7 +102,7 @@ public final class SimNetwork {
     private final Map<NodeId, Long> resetNanos = new HashMap<>();
     private long bytesPerSecond;
     private long sentBytes;
-    private Observer observer = (from, to, message, isTimely) -> {};
+    private Observer observer = (from, to, message, lateMillis) -> {};
     private NetworkConditions conditions = NetworkConditions.GOOD;
 
     private ToLongBiFunction<NodeId, NodeId> distanceNanos = (from, to) -> 0;
@@ -245,7 +248,7 @@ public final class SimNetwork {
                 || silentCoordinators.loses(from, message)
                 || (message instanceof Message.KeyRequest request && losesRequests.test(to, request))
                 || (message instanceof Message.ReplicaPut && losesVersions.test(from, to))) {
-            observer.sent(from, to, message, false);
+            observer.sent(from, to, message, Observer.LOST);
             return;
         }
         Packet packet = new Packet(bytes, timeline.nowNanos());
@@ -254,7 +257,8 @@ public final class SimNetwork {
         lateForwards.pass(message, () -> {
             long nanos =
                     transmit(link, from, to, address, packet) - packet.sentNanos - distanceNanos.applyAsLong(from, to);
-            observer.sent(from, to, message, nanos <= conditions.timelyHopMillis() * Timeline.MILLI);
+            boolean isTimely = nanos <= conditions.timelyHopMillis() * Timeline.MILLI;
+            observer.sent(from, to, message, isTimely ? 0 : nanos / Timeline.MILLI);
         });
         if (random.chance(conditions.duplicateShare())) {
             transmit(link, from, to, address, packet);
@@ -306,7 +310,7 @@ public final class SimNetwork {
                 undelivered(from, to, packet, message);
             }
         } else if (silentCoordinators.refuses(to, message)) {
-            observer.sent(from, to, message, false);
+            observer.sent(from, to, message, Observer.LOST);
             undelivered(from, to, packet, message);
         } else if (host(to).isUp() && host(to).address().equals(address)) {
             if (!packet.isReturned) {

@@ -381,9 +381,9 @@ public final class BankClient {
                 timeline.runUntil(timeline.nowNanos() + 50 * Timeline.MILLI);
             }
         }
-        // On slow links that the nodes were not told about, the sweep may abort every attempt
-        // (docs/develop/transactions.md).
-        if (!answers.contains(true) && !cluster.scenario().has(Fault.HIGH_LATENCY)) {
+        boolean hasFailed = !answers.contains(true);
+        Excuse excuse = hasFailed && cluster.scenario().has(Fault.HIGH_LATENCY) ? Excuse.ROUND_TRIP_NOT_SET : null;
+        if (cluster.history().tally().judges(TransactionsAreSerializable.class, excuse) && hasFailed) {
             history.report("without faults, no transaction could read " + keys);
         }
     }
