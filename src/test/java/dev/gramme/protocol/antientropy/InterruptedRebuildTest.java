@@ -16,8 +16,10 @@ import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.RepairRequest;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fault strikes after the trees were compared, just before the states are read. */
 class InterruptedRebuildTest {
@@ -48,6 +50,38 @@ class InterruptedRebuildTest {
     void a_single_key_that_was_not_stored_leaves_the_partition_incomplete(Obstacle obstacle) {
         write(own, 8);
         assertFails(obstacle);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_barrier_completes_no_rebuild_of_a_later_loss(boolean losesAgain) {
+        nodes.diskMillis = 200;
+        own.losses.markIncomplete(partition);
+        nodes.pass(100);
+        nodes.silentlyDown(nodes.ids.getLast());
+
+        if (losesAgain) {
+            own.losses.markIncomplete(partition);
+        }
+        nodes.pass(300);
+        assertThat(own.losses.isIncomplete(partition)).isEqualTo(losesAgain);
+
+        nodes.heal();
+        nodes.sleep(15_000);
+        assertThat(own.losses.isIncomplete(partition)).isFalse();
+    }
+
+    @Test
+    void a_barrier_that_the_log_refuses_leaves_the_partition_incomplete() {
+        nodes.refusingDisk = rebuilt::equals;
+        own.losses.markIncomplete(partition);
+
+        nodes.pass(100);
+        assertThat(own.losses.isIncomplete(partition)).isTrue();
+
+        nodes.refusingDisk = node -> false;
+        nodes.pass(100);
+        assertThat(own.losses.isIncomplete(partition)).isFalse();
     }
 
     private void assertFails(Obstacle obstacle) {

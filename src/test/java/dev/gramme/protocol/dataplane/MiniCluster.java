@@ -129,6 +129,10 @@ public final class MiniCluster {
 
     /** @param inRing how many of the nodes are in the ring */
     public MiniCluster(int nodes, int inRing, int replicas, DataPlaneSettings settings) {
+        this(nodes, inRing, replicas, settings, 8);
+    }
+
+    public MiniCluster(int nodes, int inRing, int replicas, DataPlaneSettings settings, int partitions) {
         List<RingMember> members = new ArrayList<>();
         for (int i = 1; i <= nodes; i++) {
             NodeId id = new NodeId("n" + i);
@@ -139,7 +143,7 @@ public final class MiniCluster {
             liveness.put(id, Liveness.UP);
             disks.put(id, new MemoryDisk(i));
         }
-        ring = Claim.first(8, replicas, members);
+        ring = Claim.first(partitions, replicas, members);
         this.settings = settings;
         ids.forEach(this::start);
     }

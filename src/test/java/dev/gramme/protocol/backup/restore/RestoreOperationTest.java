@@ -2,9 +2,11 @@ package dev.gramme.protocol.backup.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -16,14 +18,18 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.transaction.TransactionStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A page of a backup is sent to one of four nodes. */
 class RestoreOperationTest {
@@ -60,10 +66,12 @@ class RestoreOperationTest {
     @CsvSource({"false, false", "true, false", "true, true"})
     void a_backup_from_before_a_purge_is_refused(boolean isOwner, boolean isCarriedOut) {
         NodeId asked = isOwner ? owners.getFirst() : outsider;
-        nodes.disks.get(asked).apply(new Mutation.PromiseFence(partition, PURGE));
-        if (isCarriedOut) {
-            nodes.disks.get(asked).apply(new Mutation.Purge(partition, PURGE, List.of()));
-        }
+        nodes.disks
+                .get(asked)
+                .apply(
+                        isCarriedOut
+                                ? new Mutation.Purge(partition, PURGE, List.of())
+                                : new Mutation.PromiseFence(partition, PURGE));
         nodes.start(asked);
 
         assertThat(restore(asked, OLD)).extracting(RestoreOutcome::outdated).isEqualTo(true);
@@ -86,19 +94,6 @@ class RestoreOperationTest {
 
         assertThat(nodes.restores.get(request).outdated()).isTrue();
         assertNothingIsStored();
-    }
-
-    @Test
-    void a_write_whose_dot_the_backup_has_seen_on_another_version_is_not_replaced() {
-        nodes.send(owners.getFirst(), nodes.command(KEY, CausalContext.EMPTY, "new"));
-        VersionSet present = nodes.held(owners.getFirst(), KEY);
-        Dot later = new Dot(present.siblings().getFirst().dot().actor(), 5);
-
-        restore(
-                owners.getFirst(),
-                VersionSet.EMPTY.put(present.context(), new Version(later, 1, Content.value(Bytes.utf8("old"), ""))));
-
-        assertThat(nodes.held(owners.getFirst(), KEY)).isEqualTo(present);
     }
 
     @Test
@@ -137,9 +132,72 @@ class RestoreOperationTest {
         assertNothingIsStored();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 40})
+    void a_write_whose_dot_the_backup_has_seen_is_not_replaced_however_many_partitions_the_page_spans(int otherKeys) {
+        MiniCluster three = new MiniCluster(3, 3, 3, PlaneSettings.builder().build(), 16);
+        NodeId owner = three.ids.getFirst();
+        three.send(owner, three.command(KEY, CausalContext.EMPTY, "new"));
+        VersionSet present = three.held(owner, KEY);
+        Version old = new Version(new Dot(three.disks.get(owner).actor, 5), 1, Content.value(Bytes.utf8("old"), ""));
+        List<Message.KeyState> page = new ArrayList<>();
+        IntStream.range(0, otherKeys).forEach(i -> page.add(new Message.KeyState(Key.of("b", "k" + i), 0, OLD)));
+        page.add(new Message.KeyState(KEY, 0, VersionSet.EMPTY.put(present.context(), old)));
+
+        long request = three.restore(owner, page);
+        three.sleep(50);
+
+        assertThat(three.restores.get(request)).isEqualTo(RestoreOutcome.RESTORED);
+        assertThat(three.held(owner, KEY)).isEqualTo(present);
+        assertThat(page.subList(0, otherKeys))
+                .allMatch(other -> three.held(owner, other.key()).equals(OLD));
+    }
+
+    @Test
+    void the_proposer_of_a_strong_key_refuses_an_outdated_backup_that_the_asked_node_has_let_through() {
+        nodes.bucket(KEY.bucket(), ConflictPolicy.STRONG);
+        List<Message.CoordinatePut> forwarded = new ArrayList<>();
+        nodes.lost = flight -> flight.message() instanceof Message.CoordinatePut put && forwarded.add(put);
+        restore(outsider, OLD);
+        for (NodeId owner : owners) {
+            nodes.disks.get(owner).apply(new Mutation.PromiseFence(partition, PURGE));
+            nodes.disks.get(owner).apply(new Mutation.Purge(partition, PURGE, List.of()));
+            nodes.start(owner);
+        }
+        nodes.bucket(KEY.bucket(), ConflictPolicy.STRONG);
+
+        Message.CoordinatePut put = forwarded.getFirst();
+        nodes.deliver(outsider, owners.getFirst(), new Message.CoordinatePut(put.id(), put.command(), PURGE, 0));
+
+        assertNothingIsStored();
+    }
+
+    /** Otherwise the retry of a transaction would apply it to the restored values once more. */
+    @Test
+    void the_outcome_of_a_transaction_is_restored_even_after_a_purge() {
+        Key key = Key.of(Catalogue.TRANSACTIONS, "t");
+        Content outcome = new TransactionStatus(
+                        TransactionStatus.State.DECIDED, Bytes.utf8("digest"), new Dot(8, 1), List.of(), List.of())
+                .ended()
+                .encode(nodes.wallMillis() + 60_000, 0);
+        VersionSet status = Register.proposed(
+                new Ballot(1, 7, 1), new Version(new Dot(7, 1), 1, outcome), Bytes.EMPTY, null, Bytes.EMPTY);
+        for (NodeId node : nodes.ids) {
+            nodes.disks.get(node).apply(new Mutation.PromiseFence(nodes.ring.partitionOf(key), PURGE));
+            nodes.start(node);
+        }
+
+        nodes.restore(outsider, List.of(new Message.KeyState(key, 0, status)));
+        nodes.sleep(50);
+
+        assertThat(nodes.held(nodes.owners(key).getFirst(), key).values())
+                .map(version -> version.content().value())
+                .containsExactly(outcome.value());
+    }
+
     private @Nullable RestoreOutcome restore(NodeId at, VersionSet state) {
         long request = nodes.restore(at, List.of(new Message.KeyState(KEY, 0, state)));
-        nodes.pass(50);
+        nodes.sleep(50);
         return nodes.restores.get(request);
     }
 
