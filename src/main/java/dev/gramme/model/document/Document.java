@@ -209,12 +209,21 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return merged;
     }
 
-    /** Returns the arrays that are stored as a single value, and not as a set of elements. */
+    /**
+     * Returns the arrays that are stored as a single value, and not as a set of elements. One that an unsettled write
+     * has replaced counts too, because its client may not have edited it. Only the hash of its text may be left.
+     */
     private ByPath<Part> arrays() {
+        Set<Dot> unsettled = changes.groups().stream()
+                .filter(write -> write.isUninformed() && !changes.isForgotten(write) && !knows(write.read()))
+                .map(write -> write.dot(0))
+                .collect(Collectors.toSet());
         ByPath<Part> arrays = ByPath.ofParts(parts.stream()
-                .filter(part -> part.isLive()
-                        && part.leaf().isValue()
-                        && part.leaf().text().charAt(0) == '[')
+                .filter(part -> part.leaf().isValue()
+                        && (part.leaf().text().charAt(0) == '[' || part.leaf().isHash())
+                        && part.removals().stream()
+                                .allMatch(removal ->
+                                        unsettled.contains(removal.by().dot())))
                 .toList());
         // An uninformed write has withdrawn its copy of an array in favour of the original. Another node may have made
         // a set of that copy, which removes the original too. Dropping its elements would then lose the whole array.

@@ -362,8 +362,12 @@ final class DocumentEditor {
         return hasRepeats;
     }
 
+    /**
+     * Leaves removed values alone. An {@link UninformedWrite} may only have copied one, and a further removal would
+     * make a merge drop the elements that another node has made of it.
+     */
     private void removeValues(String path) {
-        parts.at(path).replaceAll(part -> part.leaf().isValue() ? part.removedBy(stamp) : part);
+        parts.at(path).replaceAll(part -> part.leaf().isValue() && part.isLive() ? part.removedBy(stamp) : part);
     }
 
     /**

@@ -204,7 +204,9 @@ final class LateSettlement {
             Document source, Map<Part.Id, Part> merged, Set<Part.Id> written, Places shown, RecentChanges log) {
         Set<Dot> uninformed = log.uninformed();
         return shown(source)
-                .filter(part -> shown.rivalsOf(part.leaf()).allMatch(rival -> isEmptiedSetOf(part, rival.leaf())))
+                .filter(part -> shown.rivalsOf(part.leaf())
+                        .allMatch(rival ->
+                                isEmptiedSetOf(part, rival.leaf()) || isCopyBesideSet(part, rival.leaf(), uninformed)))
                 .filter(part -> merged.getOrDefault(part.id(), part).removals().stream()
                         .map(removal -> removal.by().dot())
                         .allMatch(by -> uninformed.contains(by)
@@ -212,6 +214,13 @@ final class LateSettlement {
                                         || written.contains(
                                                 new Part.Id(part.leaf().trace(), by)))))
                 .toList();
+    }
+
+    /** Elements that remain of a set don't stand for the array that an uninformed write has copied from that set. */
+    private static boolean isCopyBesideSet(Part array, Leaf rival, Set<Dot> uninformed) {
+        return rival.isElement()
+                && array.leaf().isValue()
+                && uninformed.contains(array.written().dot());
     }
 
     /** A discard that empties a set leaves an empty array, which does not take the place of other elements. */

@@ -131,11 +131,16 @@ final class UninformedWrite {
     }
 
     private Document carriedOutAgain() {
-        List<Part> own = document.parts().stream()
-                .filter(part -> part.written().equals(stamp))
-                .toList();
         Document before = withoutWrite();
         ReadDocument read = before.readBy(write.read());
+        CopiedArrays arrays = CopiedArrays.of(
+                document.parts().stream()
+                        .filter(part -> part.written().equals(stamp))
+                        .toList(),
+                read,
+                document.knows(write.read()),
+                repeated);
+        List<Part> own = arrays.others();
         Change change = Change.put(leavesToCompare(own, read)).written(document.knows(write.read()));
         DocumentEditor editor = new DocumentEditor(before, read);
         try {
@@ -145,7 +150,7 @@ final class UninformedWrite {
             return document;
         }
         Document after = editor.done(document.context(), document.changes());
-        return withRemovals(after, own, read);
+        return withRemovals(after, own, arrays.converted(), read);
     }
 
     /**
@@ -212,9 +217,10 @@ final class UninformedWrite {
      * its own. One that has turned out to be unchanged passes them to the original, and is itself marked as removed.
      *
      * @param own the parts of the write's earlier result
+     * @param converted its further parts, which stay as they are
      * @param read the document as the write's client had read it
      */
-    private Document withRemovals(Document after, List<Part> own, ReadDocument read) {
+    private Document withRemovals(Document after, List<Part> own, List<Part> converted, ReadDocument read) {
         Map<Part.Id, Part> before = new LinkedHashMap<>();
         own.forEach(part -> before.put(
                 part.id(), part.withoutRemovals(removal -> removal.by().equals(stamp))));
@@ -235,6 +241,7 @@ final class UninformedWrite {
                 }
             }
         }
+        converted.forEach(parts::add);
         return Document.of(after.context(), parts.toList(), tallies.toList(), after.changes());
     }
 

@@ -59,18 +59,26 @@ final class WrittenLists {
      * @param field the parts that the client has read there
      */
     List<Part> keptBy(List<Leaf> written, List<Part> field) {
-        String value = field.stream()
-                .filter(part -> part.leaf().isValue())
-                .max(Comparator.comparing(Part::written))
-                .map(part -> ReadDocument.comparable(part.leaf()))
-                .orElse("");
-        boolean hasBase = !withoutKept(written, field, value).isEmpty();
+        boolean hasBase = !withoutKept(written, field, valueOf(field)).isEmpty();
         return kept.isEmpty()
                 ? List.of()
                 : field.stream()
                         .filter(part -> kept.contains(part.id())
                                 || (hasBase && !part.leaf().isAppended()))
                         .toList();
+    }
+
+    /** Whether the array stands for the set or list that the client has read in this field, and does not replace it. */
+    boolean keeps(Leaf array, List<Part> field) {
+        return !withoutKept(List.of(array), field, valueOf(field)).contains(array);
+    }
+
+    private static String valueOf(List<Part> field) {
+        return field.stream()
+                .filter(part -> part.leaf().isValue())
+                .max(Comparator.comparing(Part::written))
+                .map(part -> ReadDocument.comparable(part.leaf()))
+                .orElse("");
     }
 
     /**

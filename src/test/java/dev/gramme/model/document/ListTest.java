@@ -7,6 +7,7 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.RetryWindow;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -206,13 +207,39 @@ class ListTest {
         assertLog(log);
     }
 
-    @Test
-    void a_put_keeps_a_set_of_numbers_that_another_client_has_changed() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_put_keeps_a_set_of_numbers_that_another_client_has_changed(boolean isInformed) {
         one.patch(json("{'add':{'/log':[1,2,3]}}"));
         CausalContext seen = one.context();
         one.patch(json("{'add':{'/log':4},'discard':{'/log':2}}"));
-        one.put(document("[1,2,3]"), seen);
+        (isInformed ? one : two).put(document("[1,2,3]"), seen);
         assertLog("[1,3,4]");
+    }
+
+    @Test
+    void an_array_that_an_uninformed_put_has_replaced_keeps_the_elements_that_another_client_has_made_of_it() {
+        one.put(document("[1,2]"), CausalContext.EMPTY);
+        sync();
+        one.patch(json("{'remove':['/other']}"));
+        two.put(document("[1,2]"), one.context());
+        one.patch(json("{'discard':{'/log':1}}"));
+        assertLog("[2]");
+    }
+
+    @Test
+    void a_set_of_numbers_stays_if_the_node_of_an_uninformed_put_forgets_it_unsettled() {
+        one.put(document("[1,2]"), CausalContext.EMPTY);
+        sync();
+        two.patch(json("{'discard':{'/log':1}}"));
+        one.patch(appending("3"));
+        two.put(document("[1,2,3]"), one.context());
+        one.receive(two);
+        one.patch(json("{'remove':['/other']}"));
+        two.window = new RetryWindow(15_000, 5_000, 4_000, 128, 32, 1);
+        two.patch(json("{'remove':['/other']}"));
+        sync();
+        assertThat(one.read()).contains("2", "3");
     }
 
     @Test
@@ -252,6 +279,8 @@ class ListTest {
             [0,0] | [1,1]         | [0,0,1,1]     | {'set':{'/log':[9]}}        | {'log':[9]}
             ['x'] | [1,2]         | ['x',2]       | {'set':{'/log':[9]}}        | {'log':[9]}
             [0]   | [1]           | [0,1]         | {'discard':{'/log':[0,1]}}  | {'log':[]}
+            []    | [1,2]         | [1,2]         | {'discard':{'/log':1}}      | {'log':[2]}
+            [0]   | [1,2]         | [0,1,2]       | {'discard':{'/log':[0,2]}}  | {'log':[1]}
             []    | ['a','b']     | ['a','b']     | {'discard':{'/log':'a'}}    | {'log':['b']}
             ['x'] | ['a','b','c'] | ['x','a','c'] | {'discard':{'/log':'a'}}    | {'log':['x','c']}
             [0]   | [1,2]         | [0,1,2]       | {'append':{'/log':3}}       | {'log':[0,1,2,3]}
