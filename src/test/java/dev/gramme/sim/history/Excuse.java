@@ -25,11 +25,11 @@ public enum Excuse {
     /** A key recognises only its latest resent writes, and a document's network partition must heal in time. */
     MEMORY_EXCEEDED,
     /**
-     * A put of a document hides other changes until its node has received all that its client had read
-     * ({@code merging-documents.md}).
+     * The untouched fields of a put may hide other changes until the read's state has all that the put's client had
+     * read, which nothing else can tell ({@code documents.md}).
      */
     UNINFORMED_WRITE,
-    /** A put whose node lacked some of what its client had read leaves the lists as the client had read them. */
+    /** A put that missed its client's read has made a single value of a list with equal elements. */
     LIST_REWRITTEN,
     /** A version of the document that had the change may have expired. */
     DOCUMENT_EXPIRED,

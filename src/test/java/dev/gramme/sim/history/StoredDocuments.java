@@ -62,9 +62,6 @@ public final class StoredDocuments {
             return null;
         }
         boolean isUninformed = isUninformed(change, read.answeredNanos());
-        if (isUninformed && isUnsettledIn(answer.replicaState().context(), change, copies)) {
-            return Excuse.UNINFORMED_WRITE;
-        }
         if (isUninformed && isForgottenUnsettled(change, copies, read.answeredNanos())) {
             return Excuse.MEMORY_EXCEEDED;
         }
@@ -75,7 +72,12 @@ public final class StoredDocuments {
                         .mapToLong(copy -> copy.birth().atNanos())
                         .max()
                         .orElseThrow();
-        return excuseForStartingAnew(change, comparedNanos);
+        Excuse lasting = excuseForStartingAnew(change, comparedNanos);
+        return lasting == null
+                        && isUninformed
+                        && isUnsettledIn(answer.replicaState().context(), change, copies)
+                ? Excuse.UNINFORMED_WRITE
+                : lasting;
     }
 
     /** Returns whether an older member may have compared the put with the expired document that its client had read. */

@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.document.AlteredChanges;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.Expiry;
@@ -69,6 +70,22 @@ final class DocumentMutants {
                                     && !read.state().context().covers(put.seen())
                             ? CausalContext.EMPTY
                             : put.seen());
+        }
+    }
+
+    /** A node that lacks some of what the client has read leaves the list out of the put. */
+    static final class DropsUnknownLists implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (!(event instanceof DataEvent.Put(long request, PutCommand put))
+                    || !(put.mode() instanceof WriteMode.AfterRead read)
+                    || read.state().context().covers(put.seen())) {
+                return event;
+            }
+            Action without = AlteredChanges.putWithout("/log", put.action());
+            return new DataEvent.Put(
+                    request,
+                    new PutCommand(put.key(), put.seen(), put.seenTime(), without, put.options(), 0, put.mode()));
         }
     }
 

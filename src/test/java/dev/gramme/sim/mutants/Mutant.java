@@ -449,6 +449,7 @@ enum Mutant {
             "transactions while all nodes crash", NoLockIsLeft.class, IndexMutants.KeepsOutboxInMemory::new),
     REPEATS_APPENDS(
             "lists during crashes, with wrong clocks", ListsKeepAppends.class, DocumentMutants.RepeatsAppends::new),
+    DROPS_UNKNOWN_LISTS("lists with isolated nodes", ListsKeepAppends.class, DocumentMutants.DropsUnknownLists::new),
     DELETES_INSTEAD_OF_EXPIRING(
             "documents expire during network partitions",
             DocumentsExpireWhole.class,

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * change may have seen and removed it. So does the last read of each document, for changes of all quorums.
  *
  * <p>A change is excused once a version with it may have expired, or if one of the {@link Rewrites} may hide it.
+ * An unsettled put hides nothing here, because it only adds to the set what its client had read.
  */
 public final class ChangesStay implements Checker {
     @Override
@@ -53,7 +54,7 @@ public final class ChangesStay implements Checker {
     private static @Nullable Excuse excuse(DocumentChange change, Read read, Rewrites rewrites, History history) {
         return history.storedDocuments().mayHaveExpired(change, read.answeredNanos())
                 ? Excuse.DOCUMENT_EXPIRED
-                : rewrites.excuse(other -> other.hasSeen(change));
+                : rewrites.lasting().excuse(other -> other.hasSeen(change));
     }
 
     private boolean isRemoved(String item, DocumentChange change, Read read, Rewrites rewrites, History history) {
@@ -75,6 +76,6 @@ public final class ChangesStay implements Checker {
         return change.kind() == DocumentChange.Kind.PUT
                         && history.storedDocuments().mayCompareWithExpired(change, read.answeredNanos())
                 ? Excuse.OLDER_MEMBER
-                : rewrites.excuse(change::equals);
+                : rewrites.lasting().excuse(change::equals);
     }
 }

@@ -14,14 +14,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the list in each read of a document has exactly the appends whose names are in the set, which {@link
  * ChangesStay} checks. Each is there once, its elements are together and in order, and it follows the appends that it
  * has seen.
  *
- * <p>A put that has rewritten the list may hide another one, or outlive a delete. So the appends that its client had
- * read may be there or not. In the last reads, they must still be there at most once, and in order.
+ * <p>The appends that one of the {@link Rewrites} had read may be there or not, but at most once in the last reads.
+ * Any other uninformed put leaves a <em>copy</em> of the list, which is a single value because it has equal elements.
+ * It may keep a removed append, or hide another copy.
  */
 public final class ListsKeepAppends implements Checker {
     @Override
@@ -31,17 +33,9 @@ public final class ListsKeepAppends implements Checker {
             Read read = shown.read();
             List<DocumentChange> appends = new ArrayList<>(history.documents().changesOf(read.key()));
             appends.removeIf(change -> change.kind() != DocumentChange.Kind.APPEND);
-            List<DocumentChange> rewritten = rewritten(appends, read, history);
-            history.tally().judges(getClass(), rewritten.isEmpty() ? null : Excuse.LIST_REWRITTEN);
             List<String> log = new ArrayList<>(shown.content().log());
             Set<String> names = new TreeSet<>(shown.content().items());
-            for (DocumentChange append : rewritten) {
-                if (!read.isFinal()) {
-                    removeAll(append.appended(), log);
-                }
-                names.remove(append.write().name());
-                names.addAll(log.stream().filter(append.write().name()::equals).toList());
-            }
+            history.tally().judges(getClass(), appends.isEmpty() ? null : excuse(appends, log, names, read, history));
             if (fault(log, names, appends).isPresent()) {
                 for (DocumentChange append : List.copyOf(appends)) {
                     if (RepeatedChanges.excuses(getClass(), append, read, history)) {
@@ -55,19 +49,55 @@ public final class ListsKeepAppends implements Checker {
         return found;
     }
 
-    private static List<DocumentChange> rewritten(List<DocumentChange> appends, Read read, History history) {
-        if (appends.isEmpty()) {
-            return List.of();
-        }
+    /** Adjusts the log and the names for the appends that puts may show inexactly, and returns a reason; else null. */
+    private static @Nullable Excuse excuse(
+            List<DocumentChange> appends, List<String> log, Set<String> names, Read read, History history) {
         Rewrites rewrites = Rewrites.in(read, history);
-        List<DocumentChange> writes = history.documents().changesOf(read.key()).stream()
-                .filter(write -> rewrites.has(write)
-                        || (write.kind() == DocumentChange.Kind.PUT
-                                && history.storedDocuments().isUninformed(write, read.answeredNanos())))
+        List<DocumentChange> copies = history.documents().changesOf(read.key()).stream()
+                .filter(put -> put.kind() == DocumentChange.Kind.PUT
+                        && history.storedDocuments().isUninformed(put, read.answeredNanos()))
                 .toList();
-        return appends.stream()
-                .filter(append -> writes.stream().anyMatch(write -> write.hasSeen(append)))
+        List<DocumentChange> named = appends.stream()
+                .filter(append -> names.contains(append.write().name()))
                 .toList();
+        Excuse any = null;
+        for (DocumentChange append : appends) {
+            String name = append.write().name();
+            Excuse excuse = rewrites.excuse(write -> write.hasSeen(append));
+            if (excuse != null && !read.isFinal()) {
+                removeAll(append.appended(), log);
+            }
+            if (excuse == null
+                    && (log.contains(name)
+                            ? mayOutliveRemoval(append, named, copies)
+                            : mayBeHidden(append, named, copies))) {
+                excuse = Excuse.LIST_REWRITTEN;
+            }
+            if (excuse != null) {
+                any = excuse;
+                names.remove(name);
+                names.addAll(log.stream().filter(name::equals).toList());
+            }
+        }
+        return any;
+    }
+
+    /** A copy goes only as a whole, so it keeps a removed append if it has another that stays, or was copied again. */
+    private static boolean mayOutliveRemoval(
+            DocumentChange append, List<DocumentChange> named, List<DocumentChange> copies) {
+        List<DocumentChange> with =
+                copies.stream().filter(put -> put.hasSeen(append)).toList();
+        return !named.contains(append)
+                && (with.size() > 1
+                        || with.stream()
+                                .anyMatch(put -> put.write().attempts().size() > 1
+                                        || append.write().attempts().size() > 1
+                                        || named.stream().anyMatch(put::hasSeen)));
+    }
+
+    /** Only the latest copy is shown, and it may lack an append that another one has replaced. */
+    private static boolean mayBeHidden(DocumentChange append, List<DocumentChange> named, List<DocumentChange> copies) {
+        return named.contains(append) && copies.size() > 1 && copies.stream().anyMatch(put -> put.hasSeen(append));
     }
 
     private static void removeAll(List<String> elements, List<String> log) {

@@ -23,6 +23,13 @@ record Rewrites(Map<DocumentChange, Excuse> excuses) {
         return new Rewrites(excuses);
     }
 
+    /** Leaves out the writes that only have yet to be settled. */
+    Rewrites lasting() {
+        Map<DocumentChange, Excuse> lasting = new LinkedHashMap<>(excuses);
+        lasting.values().removeIf(Excuse.UNINFORMED_WRITE::equals);
+        return new Rewrites(lasting);
+    }
+
     boolean has(DocumentChange change) {
         return excuses.containsKey(change);
     }
