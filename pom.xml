@@ -66,6 +66,8 @@
     <quarkus.ssl.native>true</quarkus.ssl.native>
     <!-- Lets the native executable import files in Windows code pages. -->
     <quarkus.native.add-all-charsets>true</quarkus.native.add-all-charsets>
+    <!-- The source maps of Swagger UI and lit-html would take 4 MB. -->
+    <quarkus.native.resources.excludes>**/*.map</quarkus.native.resources.excludes>
     <!-- Extra arguments for native-image. Quarkus splits them at the commas, and trims the whitespace. -->
     <native.build-args>
       <!-- H2 allocates off-heap memory in a static initialiser, and that can't be stored in the image heap. -->
@@ -103,13 +105,23 @@
     <native.optimisation>
       -O3,
       <!-- GraalVM Community and Mandrel inline only trivial methods, which by default excludes even String.charAt. -->
-      -H:MaxNodesInTrivialMethod=70, -H:MaxInvokesInTrivialMethod=3, -H:MaxNodesInTrivialLeafMethod=150,
+      -H:MaxNodesInTrivialMethod=60, -H:MaxInvokesInTrivialMethod=2, -H:MaxNodesInTrivialLeafMethod=150,
       <!-- By default they don't prefetch the memory for new objects. -->
       -H:AllocatePrefetchStyle=1, -H:AllocatePrefetchInstr=1, -H:AllocatePrefetchDistance=512,
       <!-- Avoid padding and duplicated loops, because the request path barely fits into the CPU's caches. -->
-      -H:-UseBranchesWithin32ByteBoundary, -H:-LoopPeeling, -H:-LoopUnswitch,
-      -H:LoopHeaderAlignment=0, -H:IsolatedLoopHeaderAlignment=0
+      -H:-UseBranchesWithin32ByteBoundary, -H:-LoopPeeling, -H:-LoopUnswitch, -H:-FullUnroll, -H:-PartialUnroll,
+      -H:LoopHeaderAlignment=0, -H:IsolatedLoopHeaderAlignment=0, -H:CodeAlignment=4,
+      ${native.size}
     </native.optimisation>
+    <!-- The profile graalvm-23 overrides this. -->
+    <native.size>
+      -H:AllocatePrefetchLines=1,
+      <!-- Most long methods run once, at the start. -->
+      -H:MaxNodesAfterTrivialInlining=2000,
+      <!-- The savings of -Os, without its allocation by calls, which costs a quarter of the throughput. The stack trace
+           of an exception that the JVM itself would throw, such as a NullPointerException, is less exact then. -->
+      -H:+ReduceImplicitExceptionStackTraceInformation, -H:+OptimizeLongJumps, -H:+OutlineWriteBarriers
+    </native.size>
   </properties>
 
   <dependencyManagement>
@@ -565,6 +577,11 @@
       <properties>
         <native.cpu>-J-Dnative.aes=true,-H:CPUFeatures=AES,-H:CPUFeatures=CLMUL</native.cpu>
       </properties>
+    </profile>
+    <!-- For Mandrel and GraalVM 23.1 (Java 21), which lack the other options. ./gramme native chooses it. -->
+    <profile>
+      <id>graalvm-23</id>
+      <properties><native.size>-H:AllocatePrefetchLines=1</native.size></properties>
     </profile>
   </profiles>
 </project>
