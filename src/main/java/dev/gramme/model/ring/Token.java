@@ -1,21 +1,26 @@
 package dev.gramme.model.ring;
 
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Hashes;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 
 /**
  * A position on the hash ring: the 128-bit MD5 hash of a bucket and a key (DeCandia et al. 2007, 4.1). MD5 only spreads
  * the keys; it protects nothing.
  */
 public record Token(long high, long low) {
+    /** A copy of it costs much less than a search among the security providers. */
+    private static final MessageDigest UNUSED_MD5 = Hashes.digest("MD5");
+
     /** Hashes the bucket's name, a zero byte, which no bucket name contains, and the bytes of the key. */
     static Token of(String bucket, Bytes name) {
-        byte[] prefix = bucket.getBytes(StandardCharsets.UTF_8);
-        int length = prefix.length + 1 + name.size();
-        byte[] message = new byte[Md5.paddedLength(length)];
-        System.arraycopy(prefix, 0, message, 0, prefix.length);
-        System.arraycopy(name.array(), 0, message, prefix.length + 1, name.size());
-        return Md5.hash(message, length);
+        MessageDigest md5 = copyOf(UNUSED_MD5);
+        md5.update(bucket.getBytes(StandardCharsets.UTF_8));
+        md5.update((byte) 0);
+        ByteBuffer digest = ByteBuffer.wrap(md5.digest(name.array()));
+        return new Token(digest.getLong(), digest.getLong());
     }
 
     /** Returns the partition of this token among {@code partitions} equal ones. */
@@ -36,5 +41,13 @@ public record Token(long high, long low) {
         // last token of the previous partition.
         long first = partition * width + Math.ceilDiv(partition * rest, partitions);
         return new Token(first + Math.unsignedMultiplyHigh(high, width), low);
+    }
+
+    private static MessageDigest copyOf(MessageDigest digest) {
+        try {
+            return (MessageDigest) digest.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("this Java platform's MD5 can't be cloned", e);
+        }
     }
 }
