@@ -147,7 +147,6 @@ final class BridgeServer {
                 settings.bounds().maxFrameBytes(),
                 counts,
                 why -> limits.frameRefused(socket, why));
-        loop.buffers().serve(socket);
         connection.guard();
         connections.put(socket, connection);
         socket.closeHandler(closed -> {

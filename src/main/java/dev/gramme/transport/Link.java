@@ -123,7 +123,6 @@ final class Link {
         this.window = new SendWindow(bounds.maxUnansweredBytes());
         this.schedule =
                 new PingSchedule(carriesGossip, ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE));
-        loop.buffers().serve(socket);
         parser.handler(this::record);
         socket.handler(parser)
                 .drainHandler(drained -> owner.writable())

@@ -9,7 +9,6 @@ import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.impl.ContextInternal;
 import io.vertx.core.impl.VertxInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
@@ -122,7 +121,6 @@ public final class PeerTransport implements AutoCloseable {
                         contexts.get(number),
                         new Dialer(connector, maxConnecting),
                         settings.format(),
-                        new LoopBuffers(((ContextInternal) contexts.get(number)).nettyEventLoop()),
                         connector,
                         settings,
                         encoder,

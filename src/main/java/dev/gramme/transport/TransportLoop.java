@@ -8,8 +8,8 @@ import io.vertx.core.Vertx;
 import java.util.function.Supplier;
 
 /**
- * One event loop of the transport, with the parts that its connections use. The dialer, the format and the buffers
- * belong to this loop; the other parts are shared by all.
+ * One event loop of the transport, with the parts that its connections use. The dialer and the format belong to this
+ * loop; the other parts are shared by all.
  *
  * @param number counts from 0
  */
@@ -18,7 +18,6 @@ record TransportLoop(
         Context context,
         Dialer dialer,
         BatchFormat format,
-        LoopBuffers buffers,
         Connector connector,
         TransportSettings settings,
         MessageEncoder encoder,
