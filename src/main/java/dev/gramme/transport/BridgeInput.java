@@ -3,6 +3,7 @@ package dev.gramme.transport;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.impl.ContextInternal;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.NetSocketImpl;
@@ -16,11 +17,13 @@ import java.lang.reflect.Field;
  * <p>The bridge has no interface for this, so two private fields lead from a socket to the parser's consumer.
  */
 final class BridgeInput {
+    private final ContextInternal context;
     private final Handler<AsyncResult<JsonObject>> consumer;
 
     /** @param socket one that the bridge has begun to serve */
     @SuppressWarnings("unchecked")
     BridgeInput(NetSocket socket) {
+        this.context = ((NetSocketImpl) socket).getContext();
         try {
             Object parser = read(NetSocketImpl.class.getDeclaredField("handler"), socket);
             this.consumer =
@@ -37,6 +40,8 @@ final class BridgeInput {
 
     /** Passes on a frame that sends to this address. The bridge's hook fills in the body before this returns. */
     void send(String address) {
-        consumer.handle(Future.succeededFuture(JsonObject.of("type", "send", "address", address, "body", "")));
+        JsonObject frame = JsonObject.of("type", "send", "address", address, "body", "");
+        // The caller is a Netty handler, which has no Vert.x context. The event bus would create one for each frame.
+        context.dispatch(Future.succeededFuture(frame), consumer);
     }
 }

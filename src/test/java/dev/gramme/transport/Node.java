@@ -43,7 +43,7 @@ public final class Node implements AutoCloseable {
     final List<Message> undelivered = new CopyOnWriteArrayList<>();
     final Set<Thread> receivingThreads = ConcurrentHashMap.newKeySet();
     final PeerTransport transport;
-    private final Vertx vertx;
+    final Vertx vertx;
 
     private Node(TransportSettings settings, int eventLoops) {
         vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(eventLoops));

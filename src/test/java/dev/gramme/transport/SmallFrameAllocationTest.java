@@ -4,7 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.protocol.message.Message;
 import dev.gramme.testing.Allocations;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +29,24 @@ class SmallFrameAllocationTest {
                     .orElseThrow();
 
             assertThat(leastBytes).isBetween(1L, 3_400L);
+        }
+    }
+
+    @Test
+    void the_event_bus_creates_no_context_for_a_frame() {
+        try (Node sender = Node.open("n1");
+                Node receiver = Node.open("n2")) {
+            Set<Context> contexts = ConcurrentHashMap.newKeySet();
+            receiver.vertx.eventBus().addOutboundInterceptor(delivery -> {
+                contexts.add(Vertx.currentContext());
+                delivery.next();
+            });
+            sender.reaches(receiver);
+
+            deliver(sender, receiver, 0);
+            deliver(sender, receiver, 1);
+
+            assertThat(contexts).hasSize(1);
         }
     }
 
