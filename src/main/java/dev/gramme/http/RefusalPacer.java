@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * request is served. Thread-safe.
  */
 final class RefusalPacer {
-    /** So many refusals in {@link #PROMPT_PERIOD_NANOS} are not delayed, so that clients can turn to another node. */
+    /** This many refusals per {@link #PROMPT_PERIOD_NANOS} are sent at once, so that clients can try another node. */
     static final int PROMPT_REFUSALS = 100;
 
     private static final long PROMPT_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(4);

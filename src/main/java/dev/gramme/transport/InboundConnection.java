@@ -216,7 +216,7 @@ final class InboundConnection extends ByteToMessageDecoder {
         }
     }
 
-    /** Hands a frame to the bridge, which parses it before this returns. */
+    /** Hands a frame to the bridge, which handles it before this returns. */
     private void pass(ChannelHandlerContext context, ByteBuf frame) {
         body = decodeBody(frame);
         String fault = body == null ? BridgeFrames.faultOf(frame) : null;

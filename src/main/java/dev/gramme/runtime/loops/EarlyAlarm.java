@@ -28,8 +28,8 @@ final class EarlyAlarm {
     void set(long dueNanos) {
         long nowNanos = System.nanoTime();
         long wakeNanos = dueNanos - LEAD_NANOS;
-        // A timer whose time has come may have woken the worker before this deadline was published, so it doesn't
-        // count.
+        // Keep a timer that is early enough, unless its time has come: it may then have woken the worker before this
+        // deadline was published.
         if (timer != null && timerNanos - nowNanos > 0 && timerNanos - wakeNanos <= 0) {
             return;
         }

@@ -65,7 +65,7 @@ final class RequestTasks implements Executor {
 
     /** Steps that arrive meanwhile get a new task, so that other requests have their turn. */
     private void runWaiting() {
-        // Nothing else refers to a step, because it may hold a large value whose reservation ends with it.
+        // A step may hold a large value whose reservation ends with it, so keep no reference to a step that has run.
         for (Step step = takeInOrder(); step != null; step = step.link) {
             try {
                 step.work.run();
