@@ -256,6 +256,50 @@ class CommitLogTest {
                 .isFalse();
     }
 
+    @Test
+    void a_queue_that_exceeds_one_group_is_logged_once() throws IOException {
+        List<Mutation> queued = List.of(mutation(1, 4 << 20), mutation(2, 10));
+        try (CommitLog log = open(withQueue(16 << 20))) {
+            queued.forEach(each -> append(log, each));
+            log.start();
+        }
+
+        List<Mutation> found = new ArrayList<>();
+        assertThat(recover(found).mutations()).isEqualTo(2);
+        assertThat(found.getLast()).isEqualTo(queued.getLast());
+    }
+
+    @Test
+    void a_log_whose_thread_has_failed_refuses_what_is_queued_and_takes_no_more() throws IOException {
+        try (CommitLog log = open(settings, () -> {
+            throw new IllegalStateException("broken by the test");
+        })) {
+            CompletableFuture<PersistCallback.Outcome> queued = append(log, mutation(1, 10));
+
+            log.start();
+
+            assertThat(Fixture.await(queued)).isEqualTo(PersistCallback.Outcome.BROKEN);
+            assertThat(log.append(LogEntry.of(List.of(mutation(2, 10))), outcome -> {}))
+                    .isFalse();
+        }
+    }
+
+    /** A checkpoint deletes the older segments, so they must hold nothing that is written later. */
+    @Test
+    void entries_after_a_roll_go_to_the_segment_that_it_names() throws Exception {
+        try (CommitLog log = open(settings)) {
+            log.start();
+            Fixture.await(append(log, mutation(1, 10)));
+
+            assertThat(log.roll()).isEqualTo(2);
+            append(log, mutation(2, 10));
+        }
+
+        assertThat(recover(new ArrayList<>()).segments())
+                .map(LogRecovery.Segment::number)
+                .containsExactly(1L, 2L);
+    }
+
     private static CompletableFuture<PersistCallback.Outcome> append(CommitLog log, Mutation mutation) {
         CompletableFuture<PersistCallback.Outcome> outcome = new CompletableFuture<>();
         assertThat(log.append(LogEntry.of(List.of(mutation)), outcome::complete))
