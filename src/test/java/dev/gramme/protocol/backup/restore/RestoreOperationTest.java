@@ -184,6 +184,7 @@ class RestoreOperationTest {
                 new Ballot(1, 7, 1), new Version(new Dot(7, 1), 1, outcome), Bytes.EMPTY, null, Bytes.EMPTY);
         for (NodeId node : nodes.ids) {
             nodes.disks.get(node).apply(new Mutation.PromiseFence(nodes.ring.partitionOf(key), PURGE));
+            nodes.disks.get(node).apply(new Mutation.Purge(nodes.ring.partitionOf(key), PURGE, List.of()));
             nodes.start(node);
         }
 

@@ -156,6 +156,15 @@ class RingTransitionTest {
         assertThat(transition.phase()).isEqualTo(Phase.PREPARED);
     }
 
+    /** Otherwise a read that begins in between could ask old owners that have already dropped the partition. */
+    @Test
+    void new_reads_go_to_the_new_owners_before_the_node_reports_that_it_is_ready() {
+        reach(Phase.LOCKED);
+
+        assertThat(transition.phase()).isEqualTo(Phase.LOCKED);
+        assertThat(transition.topology().readRing()).isEqualTo(four.target());
+    }
+
     private void prepare() {
         catchUp(0);
         catchUp(1);
