@@ -1,10 +1,14 @@
 package dev.gramme.model.document;
 
 import dev.gramme.model.json.JsonValues;
+import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Turns the arrays that an {@link UninformedWrite} has copied from sets and lists into elements. The write's node could
@@ -44,6 +48,36 @@ record CopiedArrays(List<Part> converted, List<Part> others) {
             }
         }
         return arrays;
+    }
+
+    /**
+     * Returns the uninformed writes that both documents have settled, but of which only one has withdrawn the copy of
+     * an array. This happens if only that one knew the original as a set. Each document has then removed the parts on
+     * which the other relies, so their merge must settle the write again.
+     */
+    static Set<Dot> settledDifferently(Document one, Document other) {
+        Set<Dot> writes = one.changes().groups().stream()
+                .filter(write -> write.isUninformed() && one.knows(write.read()) && other.knows(write.read()))
+                .map(write -> write.dot(0))
+                .collect(Collectors.toSet());
+        if (writes.isEmpty()) {
+            return writes;
+        }
+        Map<Part.Id, Boolean> isWithdrawn = new HashMap<>();
+        copiesIn(one, writes).forEach(copy -> isWithdrawn.put(copy.id(), copy.isRemovedBy(copy.written())));
+        return copiesIn(other, writes)
+                .filter(copy -> isWithdrawn.get(copy.id()) instanceof Boolean there
+                        && there != copy.isRemovedBy(copy.written()))
+                .map(copy -> copy.written().dot())
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<Part> copiesIn(Document document, Set<Dot> writes) {
+        return document.parts().stream()
+                .filter(part -> writes.contains(part.written().dot()))
+                .filter(part -> part.leaf().isElement()
+                        || part.leaf().isHash()
+                        || part.leaf().text().startsWith("["));
     }
 
     private void add(Part array, List<String> elements) {

@@ -66,8 +66,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      *
      * <p>Two corrections follow. If two nodes have applied the same retried change, only one duplicate of its results
      * stays ({@link RepeatedParts}). And an {@link UninformedWrite} is applied again, unless both documents already
-     * knew everything that its client had read. {@link LateDuplicates} and {@link LateSettlement} take over the changes
-     * that have left the log. See {@code docs/internals/merging-documents.md} for their order.
+     * knew everything that its client had read, and agree on the result. {@link LateDuplicates} and {@link
+     * LateSettlement} take over the changes that have left the log. See {@code docs/internals/merging-documents.md} for
+     * their order.
      */
     Document merge(Document other, ResentChanges resent) {
         if (other.context.isEmpty() || equals(other)) {
@@ -84,8 +85,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         RecentChanges all = changes.union(other.changes);
         Document own = LateSettlement.prepared(this, other, all);
         Document theirs = LateSettlement.prepared(other, this, all);
-        Document merged = of(own.context.join(theirs.context), own.mergedParts(theirs), own.mergedTallies(theirs), all);
-        List<RecentChanges.Group> unsettled = unsettledIn(all, other);
+        Set<Dot> disputed = CopiedArrays.settledDifferently(this, other);
+        Document merged =
+                of(own.context.join(theirs.context), own.mergedParts(theirs, disputed), own.mergedTallies(theirs), all);
+        List<RecentChanges.Group> unsettled = unsettledIn(all, other, disputed);
         LateDuplicates late = LateDuplicates.of(resent, all, this, other);
         if (unsettled.isEmpty()) {
             // The usual case: no PUT needs settling. Duplicates that both documents know were joined by earlier merges.
@@ -138,8 +141,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      * Returns the uninformed writes that one of the documents has yet to settle. The client of a later uninformed write
      * may have read the result of such a write or of its retry, which is about to change, so that later write is
      * returned too.
+     *
+     * @param disputed see {@link CopiedArrays#settledDifferently}
      */
-    private List<RecentChanges.Group> unsettledIn(RecentChanges log, Document other) {
+    private List<RecentChanges.Group> unsettledIn(RecentChanges log, Document other, Set<Dot> disputed) {
         List<RecentChanges.Group> unsettled = new ArrayList<>(0);
         List<Dot> changing = new ArrayList<>(0);
         // A forgotten write has replaced the parts of those that its client had read. Settling one of these without its
@@ -153,6 +158,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
                     && !replaced.covers(write.dot(0))
                     && (!hasSettled(write)
                             || !other.hasSettled(write)
+                            || disputed.contains(write.dot(0))
                             || changing.stream().anyMatch(write.read()::covers))) {
                 unsettled.add(write);
                 changing.add(write.dot(0));
@@ -187,11 +193,11 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return context.covers(read);
     }
 
-    private List<Part> mergedParts(Document other) {
+    private List<Part> mergedParts(Document other, Set<Dot> disputed) {
         Map<Part.Id, Part> theirs = new HashMap<>();
         other.parts.forEach(part -> theirs.put(part.id(), part));
-        ByPath<Part> ownArrays = arrays();
-        ByPath<Part> theirArrays = other.arrays();
+        ByPath<Part> ownArrays = arrays(disputed);
+        ByPath<Part> theirArrays = other.arrays(disputed);
         List<Part> merged = new ArrayList<>(parts.size() + other.parts.size());
         for (Part part : parts) {
             Part duplicate = theirs.remove(part.id());
@@ -212,10 +218,13 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     /**
      * Returns the arrays that are stored as a single value, and not as a set of elements. One that an unsettled write
      * has replaced counts too, because its client may not have edited it. Only the hash of its text may be left.
+     *
+     * @param disputed writes that count as unsettled, because the merge will settle them again
      */
-    private ByPath<Part> arrays() {
+    private ByPath<Part> arrays(Set<Dot> disputed) {
         Set<Dot> unsettled = changes.groups().stream()
-                .filter(write -> write.isUninformed() && !changes.isForgotten(write) && !knows(write.read()))
+                .filter(write -> write.isUninformed() && !changes.isForgotten(write))
+                .filter(write -> !knows(write.read()) || disputed.contains(write.dot(0)))
                 .map(write -> write.dot(0))
                 .collect(Collectors.toSet());
         ByPath<Part> arrays = ByPath.ofParts(parts.stream()

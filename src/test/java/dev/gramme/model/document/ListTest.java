@@ -228,6 +228,25 @@ class ListTest {
     }
 
     @Test
+    void a_list_stays_if_only_one_of_the_nodes_that_settle_a_put_has_made_a_set_of_it() {
+        TestReplica three = new TestReplica(3, time);
+        one.put(document("[1,2]"), CausalContext.EMPTY);
+        sync();
+        one.patch(appending("3"));
+        three.receive(one);
+        two.put(document("[1,2,3]"), one.context());
+        one.patch(json("{'add':{'/log':4}}"));
+        one.receive(two);
+        one.patch(appending("5"));
+        three.receive(two);
+        three.patch(json("{'discard':{'/log':2}}"));
+
+        one.receive(three);
+
+        assertThat(one.read()).contains("1", "3", "4", "5").doesNotContain("2");
+    }
+
+    @Test
     void a_set_of_numbers_stays_if_the_node_of_an_uninformed_put_forgets_it_unsettled() {
         one.put(document("[1,2]"), CausalContext.EMPTY);
         sync();
