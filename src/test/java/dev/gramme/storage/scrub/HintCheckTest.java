@@ -80,6 +80,22 @@ class HintCheckTest {
     }
 
     @Test
+    void a_file_that_was_rewritten_without_any_hint_is_sound() throws IOException {
+        check.close();
+        for (int number = 0; number < HINTS; number++) {
+            Fixture.persistNow(
+                    storage, new Mutation.DropHint(Fixture.partition(number), Fixture.key(number), Fixture.OTHER));
+        }
+        assertThat(storage.checkpoint()).isTrue();
+        assertThat(file.compact(bytes -> true)).isTrue();
+
+        ScrubSlice slice = check.next();
+
+        assertThat(slice.found()).isEmpty();
+        assertThat(slice.more()).isFalse();
+    }
+
+    @Test
     void an_open_file_that_went_back_to_an_older_version_is_found() throws IOException {
         check.close();
         byte[] older = Files.readAllBytes(check.path);
