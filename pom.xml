@@ -269,7 +269,11 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>${compiler-plugin.version}</version>
-        <configuration><parameters>true</parameters></configuration>
+        <configuration>
+          <parameters>true</parameters>
+          <!-- In the native executable, each concatenation by invokedynamic becomes a kilobyte of code. -->
+          <compilerArgs><arg>-XDstringConcat=inline</arg></compilerArgs>
+        </configuration>
       </plugin>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -376,7 +380,7 @@
                 <!-- The module exports that Error Prone needs are in .mvn/jvm.config. -->
                 <id>default-compile</id>
                 <configuration>
-                  <compilerArgs>
+                  <compilerArgs combine.children="append">
                     <!-- Rejects broken references in Javadoc. -->
                     <arg>-Xdoclint:reference/private</arg>
                     <arg>-XDcompilePolicy=simple</arg>
@@ -578,7 +582,7 @@
         <native.cpu>-J-Dnative.aes=true,-H:CPUFeatures=AES,-H:CPUFeatures=CLMUL</native.cpu>
       </properties>
     </profile>
-    <!-- For Mandrel and GraalVM 23.1 (Java 21), which lack the other options. ./gramme native chooses it. -->
+    <!-- For Mandrel and GraalVM before 25, such as 23.1 (Java 21), which lack the other options. ./gramme native chooses it. -->
     <profile>
       <id>graalvm-23</id>
       <properties><native.size>-H:AllocatePrefetchLines=1</native.size></properties>
