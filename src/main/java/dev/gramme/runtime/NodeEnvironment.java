@@ -282,7 +282,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
                 LOG.errorf(
                         e,
                         "the access keys could not be written to the disk; the node uses them and keeps trying, but"
-                                + " does not count towards the majority that must confirm them");
+                                + " does not confirm a change of them until it succeeds");
             }
             refusedKeys = keys;
         }
