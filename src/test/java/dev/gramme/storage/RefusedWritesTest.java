@@ -50,6 +50,7 @@ class RefusedWritesTest {
     @ParameterizedTest
     @EnumSource
     void a_rebuilt_partition_is_complete_after_a_crash_only_if_its_file_was_written(Checkpointed checkpointed) {
+        Fixture.persistNow(storage, Fixture.set(P + Fixture.PARTITIONS, REBUILT));
         refuse(Fixture.set(P, REBUILT));
         Fixture.persistNow(storage, Fixture.set(2, Fixture.state(2, Fixture.noise(1, 20_000))));
         Fixture.markAllComplete(storage);
@@ -61,6 +62,9 @@ class RefusedWritesTest {
                 checkpointed == Checkpointed.OTHER_FILES ? Fixture.partialCheckpoint(storage) : storage.checkpoint();
         crash();
 
+        assertThat(Fixture.read(storage, P + Fixture.PARTITIONS))
+                .as("the acknowledged write")
+                .isEqualTo(REBUILT);
         assertThat(isWritten).isEqualTo(checkpointed != Checkpointed.ALL_AVAILABLE_FILES);
         assertThat(Fixture.read(storage, P))
                 .isEqualTo(checkpointed == Checkpointed.ALL_FILES ? REBUILT : VersionSet.EMPTY);
