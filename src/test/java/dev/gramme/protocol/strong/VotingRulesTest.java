@@ -23,10 +23,12 @@ import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -217,6 +219,21 @@ class VotingRulesTest {
                 .flatMap(effect -> ((DataEffect.Persist) effect).mutations())
                 .containsExactly(
                         new Mutation.SetState(owners.partition, owners.key, nodes.held(voter, owners.key), null));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_member_that_does_not_own_the_key_neither_gets_nor_casts_a_vote(boolean isVoter) {
+        MiniCluster four = new MiniCluster(4, 3);
+        four.bucket(owners.key.bucket(), ConflictPolicy.STRONG);
+        NodeId owner = four.owners(owners.key).getFirst();
+        NodeId other = four.nonOwner(owners.key);
+        List<Message> votes = new ArrayList<>();
+        four.lost = flight -> flight.message() instanceof Vote && votes.add(flight.message());
+
+        four.deliver(isVoter ? owner : other, isVoter ? other : owner, accept(LOW));
+
+        assertThat(votes).containsExactly(Vote.abstention(1, ReplicaStatus.NOT_OWNER));
     }
 
     private void assertAbstains(ReplicaStatus why) {
