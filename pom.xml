@@ -427,8 +427,12 @@
                     <bundledSignature>jdk-internal</bundledSignature>
                     <bundledSignature>jdk-reflection</bundledSignature>
                   </bundledSignatures>
-                  <!-- The client compares and caches the private fields of an application's objects. -->
-                  <excludes><exclude>dev/gramme/client/values/Fields.class</exclude></excludes>
+                  <excludes>
+                    <!-- The client compares and caches the private fields of an application's objects. -->
+                    <exclude>dev/gramme/client/values/Fields.class</exclude>
+                    <!-- The bridge has no interface for a frame that is parsed already. -->
+                    <exclude>dev/gramme/transport/BridgeInput.class</exclude>
+                  </excludes>
                 </configuration>
               </execution>
               <execution>
