@@ -7,6 +7,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.log.PersistCallback;
+import dev.gramme.storage.partition.StateUpdater;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,6 +91,21 @@ class RefusedWritesTest {
         crash();
 
         assertThat(List.of(Fixture.read(storage, 1), Fixture.read(storage, 2))).containsOnly(REBUILT);
+    }
+
+    @Test
+    void a_checkpoint_keeps_the_log_of_a_partition_whose_drop_is_refused_only_afterwards() {
+        Fixture.markAllComplete(storage);
+        Fixture.persistNow(storage, Fixture.set(P, REBUILT));
+        StateUpdater updater = storage.engine.stores.states().updater();
+        var drop = updater.drop(P);
+
+        boolean isWritten = storage.checkpoint();
+        updater.resolve(P, drop, false);
+        crash();
+
+        assertThat(Fixture.read(storage, P)).as("the acknowledged write").isEqualTo(REBUILT);
+        assertThat(isWritten).isFalse();
     }
 
     private void refuse(Mutation... mutations) {

@@ -16,6 +16,7 @@ import dev.gramme.storage.Fixture;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
+import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.UnavailableFiles;
 import dev.gramme.storage.settings.Durability;
 import dev.gramme.storage.settings.StorageMemory;
@@ -23,12 +24,15 @@ import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -298,6 +302,44 @@ class CommitLogTest {
         assertThat(recover(new ArrayList<>()).segments())
                 .map(LogRecovery.Segment::number)
                 .containsExactly(1L, 2L);
+    }
+
+    @Test
+    void a_delta_is_not_logged_if_the_disk_refuses_its_base_while_it_is_being_encoded() throws IOException {
+        Version large = state(1, Fixture.noise(1, 20_000)).siblings().getFirst();
+        VersionSet base = Register.proposed(new Ballot(1, 7, 1), large, Bytes.EMPTY, null, Bytes.EMPTY);
+        VersionSet next = Register.promising(base, new Ballot(2, 7, 0));
+        LogEntry delta =
+                LogEntry.of(List.of(new Mutation.SetState(2, Fixture.key(2), next, StateDeltas.between(base, next))));
+        try (CommitLog log = open(settings)) {
+            CompletableFuture<PersistCallback.Outcome> ofBase = append(log, set(2, base));
+            // Only the encoder iterates over the states.
+            List<MemtableEntry> states = new ArrayList<>(delta.states()) {
+                @Override
+                public Iterator<MemtableEntry> iterator() {
+                    disk.full = true;
+                    log.start();
+                    assertThat(Fixture.await(ofBase)).isEqualTo(PersistCallback.Outcome.FULL);
+                    disk.full = false;
+                    awaitRoom(log);
+                    return super.iterator();
+                }
+            };
+
+            if (!log.append(new LogEntry(delta.mutations(), states), outcome -> {})) {
+                log.append(delta, outcome -> {});
+            }
+        }
+
+        List<Mutation> found = new ArrayList<>();
+        recover(found);
+        assertThat(found).endsWith(set(2, next));
+    }
+
+    private static void awaitRoom(CommitLog log) {
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> Fixture.await(append(log, mutation(1, 10))) == PersistCallback.Outcome.DURABLE);
     }
 
     private static CompletableFuture<PersistCallback.Outcome> append(CommitLog log, Mutation mutation) {

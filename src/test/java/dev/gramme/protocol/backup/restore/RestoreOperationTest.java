@@ -12,6 +12,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
@@ -194,6 +195,56 @@ class RestoreOperationTest {
         assertThat(nodes.held(nodes.owners(key).getFirst(), key).values())
                 .map(version -> version.content().value())
                 .containsExactly(outcome.value());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_that_has_missed_a_purge_delivers_restored_hints_only_if_the_backup_is_newer(boolean isNewer) {
+        PurgeFence earlier = PurgeFence.of(5);
+        nodes.disks.get(outsider).apply(new Mutation.PromiseFence(partition, earlier));
+        nodes.start(outsider);
+        nodes.lost = flight -> flight.message() instanceof Message.ReplicaPut;
+        // The restored state is merged into hints that are newer than the purge.
+        VersionSet fresh = Register.alone(new Version(new Dot(8, 1), 2, Content.value(Bytes.utf8("fresh"), "")));
+        if (!isNewer) {
+            owners.forEach(owner ->
+                    nodes.deliver(owners.getFirst(), outsider, new Message.ReplicaPut(1, KEY, fresh, owner, PURGE)));
+        }
+        long request = nodes.restore(outsider, isNewer ? PURGE : earlier, List.of(new Message.KeyState(KEY, 0, OLD)));
+        nodes.sleep(50);
+        assertThat(nodes.hints()).isEqualTo(3);
+        for (NodeId owner : owners) {
+            nodes.disks.get(owner).apply(new Mutation.PromiseFence(partition, PURGE));
+            nodes.disks.get(owner).apply(new Mutation.Purge(partition, PURGE, List.of()));
+            nodes.start(owner);
+        }
+
+        nodes.lost = flight -> false;
+        nodes.sleep(10_000);
+
+        assertThat(nodes.restores.get(request)).isEqualTo(RestoreOutcome.RESTORED);
+        assertThat(nodes.hints()).isZero();
+        assertThat(owners)
+                .map(owner -> MiniCluster.texts(nodes.held(owner, KEY)).contains("old"))
+                .containsOnly(isNewer);
+    }
+
+    @Test
+    void a_write_after_the_restore_wins_over_a_restored_value_from_a_clock_that_was_ahead() {
+        nodes.bucket(KEY.bucket(), ConflictPolicy.LAST_WRITE_WINS);
+        long ahead = HybridLogicalClock.firstOf(nodes.wallMillis() + 5_000);
+        restore(outsider, Register.alone(new Version(new Dot(7, 1), ahead, Content.value(Bytes.utf8("old"), ""))));
+        nodes.sleep(2_000);
+        assertThat(nodes.hints()).isZero();
+        owners.forEach(nodes::down);
+
+        nodes.put(
+                outsider,
+                nodes.command(KEY, CausalContext.EMPTY, "new").withOptions(MiniCluster.options(0, 1, false, 100)));
+        nodes.heal();
+        nodes.sleep(2_000);
+
+        assertThat(MiniCluster.texts(nodes.get(outsider, KEY).visible())).containsExactly("new");
     }
 
     private @Nullable RestoreOutcome restore(NodeId at, VersionSet state) {

@@ -135,6 +135,22 @@ class RollbackCheckTest {
         assertThat(effects).containsOnlyOnce(new ControlEffect.SettleActor(ActorReuse.RENEW));
     }
 
+    /** A crash before the marks would leave a resumed actor on a disk that has forgotten some of its dots. */
+    @Test
+    void the_actor_is_not_settled_while_a_rollback_is_pending() {
+        answer(2, BOOT, DiskEpoch.NONE);
+        answer(3, BOOT, DiskEpoch.NONE);
+        check.writeEnded(new ControlEvent.EpochsSaved(false, true), effects);
+        DiskEpoch begun = SavedDiskEpochs.NONE.withNextEpoch(BOOT).latestOf(BOOT);
+        answer(2, BOOT, begun);
+
+        assertThat(answer(2, BOOT, UNKNOWN)).isTrue();
+        answer(2, BOOT, begun);
+        answer(3, BOOT, begun);
+
+        assertThat(effects).noneMatch(ControlEffect.SettleActor.class::isInstance);
+    }
+
     private RollbackCheck start(boolean isDiskNew) {
         ControlSettings settings = new ControlSettings(
                 self, BOOT, "test", 8, 3, "z1", 100, "b", "h", "test", 1, Timings.DEFAULT, null, new TreeMap<>());

@@ -108,4 +108,12 @@ class RemovedMemberReturnsTest {
         cut(back, both.get(0));
         assertInstanceOf(PutOutcome.Indeterminate.class, nodes.put(back, command("v")));
     }
+
+    @Test
+    void owners_with_the_new_ring_take_a_sloppy_put_of_the_returning_member() {
+        NodeId back = endWithoutOne(true);
+
+        assertInstanceOf(PutOutcome.Written.class, nodes.put(back, with(command("v"), options(2, 2, false, 1_000))));
+        both.forEach(owner -> assertEquals(List.of("v"), texts(nodes.held(owner, key))));
+    }
 }

@@ -122,4 +122,14 @@ class DoubtfulReadsTest {
                         GetOutcome.Read.class,
                         read -> assertThat(MiniCluster.texts(read.visible())).containsExactly("v"));
     }
+
+    @Test
+    void fallbacks_for_owners_that_are_down_do_not_deny_a_key_that_the_last_owner_cannot_read() {
+        empty.forEach(five::down);
+        five.disks.get(holder).broken = true;
+
+        GetOutcome outcome = five.get(five.nonOwner(KEY), KEY, MiniCluster.options(2, 0, false, 100));
+
+        assertThat(outcome).isInstanceOf(GetOutcome.Failed.class);
+    }
 }
