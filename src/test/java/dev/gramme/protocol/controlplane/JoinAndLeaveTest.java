@@ -192,7 +192,7 @@ class JoinAndLeaveTest {
         }
     }
 
-    private static void receivesAll(Process process) {
+    static void receivesAll(Process process) {
         Topology topology = process.plane.view().topology();
         Proposal.Id change = Objects.requireNonNull(topology.proposal()).id();
         for (int p = 0; p < topology.settled().partitions(); p++) {

@@ -12,8 +12,12 @@ import dev.gramme.model.access.SecretText;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.controlplane.AdminRequest.State;
 import dev.gramme.protocol.controlplane.ControlCluster.Process;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
+import dev.gramme.protocol.message.cluster.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -162,6 +166,33 @@ class RemovedAccessKeysTest {
             assertEquals(State.REFUSED, ask(cluster, wiped, "first", add("taken-back")));
             assertEquals(State.DONE, ask(cluster, wiped, "boss", add("more")));
         }
+    }
+
+    @Test
+    void a_wiped_founder_discards_a_key_that_the_removed_key_added_while_it_seemed_to_be_alone() {
+        ControlCluster cluster = withoutFirstKey(1);
+        Process founder = cluster.at(1);
+        Process member = cluster.startToJoin(2, CONFIGURED);
+        cluster.run(3_000);
+        founder.handle(
+                new ControlEvent.Administer(1, new ClusterCommand.Stage(StagedChange.Kind.JOIN, member.id, 100, null)));
+        founder.handle(new ControlEvent.Administer(2, new ClusterCommand.Plan()));
+        RingPlan plan =
+                Objects.requireNonNull(Objects.requireNonNull(founder.answer()).plan());
+        founder.handle(new ControlEvent.Administer(3, new ClusterCommand.Commit(plan.id())));
+        cluster.run(1_000);
+        JoinAndLeaveTest.receivesAll(member);
+        cluster.run(3_000);
+        cluster.isolate(2);
+        Process wiped = cluster.startEmpty(1, CONFIGURED);
+        cluster.run(2_000);
+        assertEquals(State.DONE, ask(cluster, wiped, "first", add("taken-back")));
+
+        cluster.healLinks();
+        cluster.run(10_000);
+
+        assertEquals(State.REFUSED, ask(cluster, member, "taken-back", add("more")));
+        assertEquals(State.DONE, ask(cluster, wiped, "boss", add("more")));
     }
 
     @Test
