@@ -379,6 +379,51 @@ class ProposingRulesTest {
         assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Indeterminate.class);
     }
 
+    @Test
+    void a_write_whose_proposal_a_rival_has_replaced_is_carried_out_again_before_it_is_acknowledged() {
+        propose();
+        owners.store(owners.second, ScriptedOwners.accepted(rival.next(), "rival"));
+        owners.votes(owners.second);
+        nodes.pass(50);
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+
+        assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Written.class);
+        assertThat(MiniCluster.texts(nodes.held(owners.second, owners.key))).containsExactly("v");
+    }
+
+    /** The sender may tell its client that the write has failed. */
+    @Test
+    void a_write_that_was_declined_as_never_proposed_is_not_proposed_afterwards() {
+        nodes.deliver(
+                owners.third,
+                owners.first,
+                new Message.CoordinatePut(1, put(), PurgeFence.NONE, 0, nodes.wallMillis() + 20));
+        nodes.pass(30);
+        promiseToRival(owners.second);
+        owners.votes(owners.second);
+        nodes.pass(100);
+        owners.votes(owners.third);
+
+        assertThat(owners.sent(Message.Declined.class)).containsExactly(new Message.Declined(1, false, false));
+        assertThat(nodes.held(owners.first, owners.key).values()).isEmpty();
+    }
+
+    /** Only a Prepare would show that a history has begun, which must not lack the next write. */
+    @Test
+    void a_poll_that_is_not_won_does_not_extend_the_lease() {
+        propose();
+        owners.votes(owners.second);
+        nodes.sleep(ChangeStream.LEASE_MILLIS - 500);
+        begin();
+        assertThat(owners.last(VoteRequest.class)).isInstanceOf(VoteRequest.Accept.class);
+        nodes.sleep(1_010);
+
+        begin();
+
+        assertThat(owners.last(VoteRequest.class)).isInstanceOf(VoteRequest.Prepare.class);
+    }
+
     private void keepAbstaining(ReplicaStatus why) {
         for (int i = 0; i < 12; i++) {
             owners.abstains(owners.second, why);

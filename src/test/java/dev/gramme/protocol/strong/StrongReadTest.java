@@ -8,7 +8,10 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.dataplane.MiniCluster;
@@ -156,6 +159,21 @@ class StrongReadTest {
         read();
 
         assertFoundInRound("new");
+    }
+
+    /** Otherwise an owner whose clock is behind could return the value after this read has denied it. */
+    @Test
+    void an_expired_value_is_deleted_by_a_majority_before_it_is_denied() {
+        Version expired =
+                new Version(new Dot(7, 2), 1, NEW.latestValue().content().withExpiry(nodes.wallMillis() - 1));
+        VersionSet state = Register.proposed(new Ballot(2, 7, 1), expired, Bytes.EMPTY, null, Bytes.EMPTY);
+        nodes.owners(owners.key).forEach(owner -> owners.store(owner, state));
+        read();
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+
+        assertThat(nodes.gets.values()).hasExactlyElementsOfTypes(GetOutcome.Read.class);
+        assertThat(nodes.held(owners.second, owners.key).values()).isEmpty();
     }
 
     private void read() {
