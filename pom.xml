@@ -104,7 +104,8 @@
     <!-- -Dnative.optimisation=-Ob builds a slower executable in half the time. -->
     <native.optimisation>
       -O3,
-      <!-- GraalVM Community and Mandrel inline only trivial methods, which by default excludes even String.charAt. -->
+      <!-- GraalVM Community and Mandrel inline only trivial methods, which by default excludes even String.charAt.
+           Higher limits add 40 MB, and save only about 3% of the CPU time. -->
       -H:MaxNodesInTrivialMethod=60, -H:MaxInvokesInTrivialMethod=2, -H:MaxNodesInTrivialLeafMethod=150,
       <!-- By default they don't prefetch the memory for new objects. -->
       -H:AllocatePrefetchStyle=1, -H:AllocatePrefetchInstr=1, -H:AllocatePrefetchDistance=512,

@@ -77,7 +77,7 @@ class OverloadMeasurement {
                     "| load | succeeded/s | failed/s | dropped/s | p50 | p99 | p99.9 |\n|---|---|---|---|---|---|---|\n");
             load.saturate(32, 5);
             long highest = 0;
-            for (int clients : List.of(32, 128, 512)) {
+            for (int clients : List.of(32, 128, 512, 2_048)) {
                 OfferedLoad.Period period = load.saturate(clients, 8);
                 highest = Math.max(highest, period.succeededPerSecond());
                 table.append(row(clients + " clients", period));
