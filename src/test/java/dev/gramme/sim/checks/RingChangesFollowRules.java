@@ -8,6 +8,7 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Mutation;
@@ -18,14 +19,18 @@ import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
+import dev.gramme.sim.history.VersionLedger.KnownVersion;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks the rules that nodes follow while the ring changes:
@@ -175,7 +180,8 @@ public final class RingChangesFollowRules extends LiveChecker {
                             hint.state().isEmpty() ? self.disk().visible().state(drop.key()) : hint.state();
                     if (!knows(newOwner, drop.key(), hinted)
                             && !willKnow(newOwner, drop.key(), mutations)
-                            && !isDeliveredAndOutdated(drop, hinted, mutations)) {
+                            && !isDeliveredAndOutdated(drop, hinted, mutations)
+                            && judges(excuseForDropping(self, drop, hinted, mutations))) {
                         addFinding(self.id() + " drops the hint for " + drop.owner() + " of " + drop.key()
                                 + ", but the new owner " + newOwner + " does not know it");
                     }
@@ -192,6 +198,34 @@ public final class RingChangesFollowRules extends LiveChecker {
                 && knows(drop.owner(), drop.key(), hinted);
     }
 
+    /**
+     * A restored node has missed a purge, and has restarted before it could quarantine the partition. It can't tell the
+     * writes that it took before that restart from old data, so it drops their hints too ({@code storage.md}). The
+     * hint's owner must know all other versions.
+     */
+    private @Nullable Excuse excuseForDropping(
+            SimNode self, Mutation.DropHint drop, VersionSet hinted, List<Mutation> mutations) {
+        boolean promisesFence = mutations.stream()
+                .anyMatch(m -> m instanceof Mutation.PromiseFence && m.partition() == drop.partition());
+        CausalContext known = knownBy(drop.owner(), drop.key());
+        List<Dot> undelivered = hinted.siblings().stream()
+                .map(Version::dot)
+                .filter(dot -> !known.covers(dot))
+                .toList();
+        return promisesFence
+                        && !undelivered.isEmpty()
+                        && undelivered.stream().allMatch(dot -> isMintedBetweenLossAndRestart(self, dot))
+                ? Excuse.COPIES_LOST
+                : null;
+    }
+
+    private boolean isMintedBetweenLossAndRestart(SimNode self, Dot dot) {
+        return cluster.history().ledger().find(dot) instanceof KnownVersion version
+                && version.node().equals(self.id())
+                && cluster.history().losses().hadLostDiskBy(self.id(), version.atNanos())
+                && version.atNanos() < Objects.requireNonNull(self.process()).startedNanos();
+    }
+
     private static List<NodeId> newOwnersAfter(Topology topology, Mutation.DropHint drop) {
         if (!topology.owns(drop.owner(), drop.partition())) {
             return topology.owners(drop.partition());
@@ -200,13 +234,16 @@ public final class RingChangesFollowRules extends LiveChecker {
     }
 
     private boolean knows(NodeId newOwner, Key key, VersionSet hinted) {
-        return cluster.node(newOwner)
+        return knownBy(newOwner, key).covers(hinted.context());
+    }
+
+    private CausalContext knownBy(NodeId node, Key key) {
+        return cluster.node(node)
                 .disk()
                 .visible()
                 .mergedState(key)
                 .context()
-                .join(cluster.history().purgedStates().context(key))
-                .covers(hinted.context());
+                .join(cluster.history().purgedStates().context(key));
     }
 
     private boolean willKnow(NodeId newOwner, Key key, List<Mutation> mutations) {
