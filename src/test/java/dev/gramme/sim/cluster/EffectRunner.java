@@ -187,6 +187,7 @@ final class EffectRunner {
             process.note(now);
             cluster.rings().published(node, before.topology(), now);
             cluster.ringChangeRules().published(node.id(), now);
+            cluster.smallDisks().published(now);
             if (now.serves(node.id())) {
                 cluster.readability().readsFrom(node.id(), before.ring(), next.ring());
                 cluster.localWrites().readsFrom(before.ring(), next.ring());

@@ -1,7 +1,10 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.Message.StorageReport;
 import dev.gramme.protocol.replica.DiskReserve;
 import dev.gramme.sim.checks.AutomaticChangesDoNoHarm;
@@ -19,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives half of the runs with automatic evictions a few large partitions, and most disks little room. The sizes
@@ -31,6 +35,9 @@ public final class SmallDisks {
     private static final long AMPLE_BYTES = 1L << 40;
     private static final long SAMPLE_NANOS = 50 * Timeline.MILLI;
 
+    /** @param unknownSizes the partitions whose sizes its proposer could not learn, because of older versions */
+    private record Plan(Ring before, BitSet unknownSizes) {}
+
     private final SimCluster cluster;
     private final AutomaticChangesDoNoHarm checker;
     private final Set<Integer> large = new HashSet<>();
@@ -39,6 +46,11 @@ public final class SmallDisks {
 
     /** The nodes whose space another program has taken, and until when. */
     private final Map<NodeId, Long> squeezedUntilNanos = new HashMap<>();
+
+    private final Set<Proposal.Id> planned = new HashSet<>();
+
+    /** The plan of the latest automatic change. */
+    private @Nullable Plan plan;
 
     public SmallDisks(SimCluster cluster) {
         this.cluster = cluster;
@@ -59,6 +71,27 @@ public final class SmallDisks {
             }
         }
         sample(dice, healed);
+    }
+
+    /** Notes what the proposer of a new automatic change could know. Members may be upgraded before it ends. */
+    public void published(Topology topology) {
+        if (topology.proposal() instanceof Proposal proposal
+                && AutomaticChangesDoNoHarm.isAutomatic(topology)
+                && planned.add(proposal.id())) {
+            BitSet unknownSizes = new BitSet();
+            IntStream.range(0, cluster.partitions())
+                    .filter(partition -> topology.settled().owners(partition).stream()
+                            .filter(topology.latest().memberIds()::contains)
+                            .noneMatch(owner -> reportsTo(owner, proposal.proposer())))
+                    .forEach(unknownSizes::set);
+            plan = new Plan(topology.settled(), unknownSizes);
+        }
+    }
+
+    private boolean reportsTo(NodeId owner, NodeId proposer) {
+        OlderVersions versions = cluster.olderVersions();
+        return owner.equals(proposer)
+                || Math.min(versions.formatOf(owner), versions.formatOf(proposer)) >= Formats.STORAGE_REPORTS;
     }
 
     StorageReport report(SimNode node, BitSet incomplete) {
@@ -87,6 +120,23 @@ public final class SmallDisks {
     private long neededBytes(SimNode node) {
         List<Long> sizes = sizes(node);
         return sum(sizes) + Collections.max(sizes) + DiskReserve.BASE_BYTES;
+    }
+
+    /** As {@link #neededBytes}, without the data and the reserve that the latest plan could not know of. */
+    private long foreseeableBytes(SimNode node) {
+        List<Long> sizes = sizes(node);
+        long bytes = 0;
+        long largestBytes = 0;
+        for (int partition = 0; partition < sizes.size(); partition++) {
+            if (plan == null || !plan.unknownSizes().get(partition)) {
+                bytes += sizes.get(partition);
+                largestBytes = Math.max(largestBytes, sizes.get(partition));
+            } else if (plan.before().owns(node.id(), partition)) {
+                // The node had this partition before, so the free space that it told the proposer allowed for it.
+                bytes += sizes.get(partition);
+            }
+        }
+        return bytes + largestBytes + DiskReserve.BASE_BYTES;
     }
 
     private void sample(Randomness dice, BooleanSupplier healed) {
@@ -126,13 +176,18 @@ public final class SmallDisks {
                 node.freeDisk();
             }
         } else if (!filledByChange.contains(node.id())) {
-            if (checker.hasSeenAutomaticChange(node.id(), topology)) {
+            if (!checker.hasSeenAutomaticChange(node.id(), topology)) {
+                // An operator's change or a fault has brought the data. The operator has enlarged the disk for it.
+                capacities.put(node.id(), neededBytes);
+            } else if (foreseeableBytes(node) <= capacities.get(node.id())) {
+                // Members before 0.9 neither report sizes nor ask for them, so the plan had to assume average ones,
+                // which were too small. The operator has enlarged the disk here too.
+                checker.excuseUnknownSizes();
+                capacities.put(node.id(), neededBytes);
+            } else {
                 filledByChange.add(node.id());
                 checker.filled(node.id());
                 node.fillDiskUpToReserve();
-            } else {
-                // An operator's change or a fault has brought the data. The operator has enlarged the disk for it.
-                capacities.put(node.id(), neededBytes);
             }
         }
     }
