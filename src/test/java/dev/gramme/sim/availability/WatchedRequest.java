@@ -5,6 +5,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.availability.PlainRequest.Need;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
@@ -113,6 +114,13 @@ public final class WatchedRequest {
         } else if (message instanceof Message.KeyReply reply && messageIds.contains(reply.id())) {
             wasCalledInvalid |= reply instanceof Message.CoordinatePutReply(long id, PutOutcome.Failed failed)
                     && failed.failure().isSameEverywhere();
+            // A link that passes only small messages counts as cut off, yet an owner's refusal gets through.
+            hasDamagedOwner |= reply instanceof Message.ReplicaGetReply read
+                    && read.status() == ReplicaStatus.STORAGE_BROKEN
+                    && lateMillis != SimNetwork.Observer.LOST
+                    && to.equals(asked.node())
+                    && owners().contains(from)
+                    && cluster.node(from).disk().readErrors().affects(request.partition());
             noteMessage(from, lateMillis);
         }
     }
