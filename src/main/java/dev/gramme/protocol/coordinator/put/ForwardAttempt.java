@@ -13,6 +13,9 @@ final class ForwardAttempt {
     final long sentNanos;
     final RequestKind kind;
 
+    /** Whether the command was sent without the document that it has read. */
+    boolean isOutline;
+
     private final ForwardRules rules;
     private final long deadlineNanos;
     private final CoordinatorContext context;

@@ -34,7 +34,7 @@ final class ForwardCandidates {
     /** Candidates that were sent the put, and this node if it has tried to coordinate it. */
     private final List<NodeId> tried = new ArrayList<>(2);
 
-    /** Candidates that have handed the put back. Only these may be tried a second time. */
+    /** Candidates that have handed the put back, or failed with its outline. Only these may be tried a second time. */
     private final List<NodeId> declined = new ArrayList<>(0);
 
     /** When the command began at this node, from which its age counts for {@link #freshUntilNanos}. */
@@ -186,6 +186,9 @@ final class ForwardCandidates {
         boolean isOffer = isHedgeable && !isInBurst && !isRepeated && view.understands(candidate, Formats.OFFERS);
         long offerEndMillis = isOffer ? attempt.offer(event) : 0;
         KeyCommand duplicate = outlinedFor(candidate, nextDuplicate(event).command(), view);
+        attempt.isOutline = duplicate instanceof PutCommand change
+                && change.mode() instanceof WriteMode.AfterRead read
+                && read.isOutline();
         hasSent = true;
         tried.add(candidate);
         silent.add(attempt);

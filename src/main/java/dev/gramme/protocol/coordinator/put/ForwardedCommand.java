@@ -261,7 +261,7 @@ public final class ForwardedCommand extends Operation {
             case PutOutcome.Indeterminate unknown -> {
                 indeterminate = unknown;
                 candidates.mayHaveActed();
-                failedAt(attempt, event);
+                failedOrLackedDocumentAt(attempt, event);
             }
             // The proposer has refused because of the command itself, as when its condition does not hold. Any other
             // proposer would do the same, so this is the outcome, even if a duplicate is unanswered.
@@ -269,9 +269,28 @@ public final class ForwardedCommand extends Operation {
             when request.isStrong() && failed.failure().isSameEverywhere() -> decide(failed, attempt, event);
             case PutOutcome.Failed failed -> {
                 refused(attributed(failed, attempt.node));
-                failedAt(attempt, event);
+                if (failed.failure() == Failure.UNAVAILABLE) {
+                    failedOrLackedDocumentAt(attempt, event);
+                } else {
+                    failedAt(attempt, event);
+                }
             }
         }
+    }
+
+    /**
+     * A candidate that was sent only an outline may have refused because it lacks the document, which it reports as
+     * indeterminate if it knows an earlier attempt. It may be the only owner within reach, so it gets the whole
+     * document after the other healthy owners.
+     */
+    private void failedOrLackedDocumentAt(ForwardAttempt attempt, EventContext event) {
+        if (!attempt.isOutline || event.nanos() >= request.deadlineNanos()) {
+            failedAt(attempt, event);
+            return;
+        }
+        candidates.declined(attempt.node);
+        stopWaitingFor(attempt);
+        tryNext(candidates.healthyOwnersFirst(ReplicaSelector.coordinators(request, event, context), event), event);
     }
 
     /** Names the candidate in its refusal, because the client would take "this node" for the one that it asked. */

@@ -146,6 +146,29 @@ class DocumentDeltasTest {
                 .startsWith("{\"n\":7,\"text\"");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_only_owner_within_reach_gets_the_whole_read_if_it_lacks_that(boolean isRetry) {
+        four.refused = flight -> flight.to().equals(first);
+        four.send(last, patch(KEY, ONE_MORE));
+        NodeId entry = four.nonOwner(KEY);
+        GetOutcome.Read read =
+                (GetOutcome.Read) four.gets.get(four.send(entry, new GetCommand(KEY, RequestOptions.DEFAULT)));
+        four.refused = flight -> !flight.to().equals(first) && !flight.to().equals(entry);
+        PutCommand change = patch(KEY, "{\"increment\":{\"/m\":1}}").withOptions(RequestOptions.STRICT.withW(1));
+        if (isRetry) {
+            four.send(first, change);
+        }
+
+        assertThat(four.puts.get(four.send(entry, change.withFound(read)))).isInstanceOf(PutOutcome.Written.class);
+
+        four.refused = flight -> false;
+        assertThat(MiniCluster.texts(four.get(first, KEY).visible()))
+                .singleElement()
+                .asString()
+                .startsWith("{\"m\":1,\"n\":1,\"text\"");
+    }
+
     @Test
     void a_fallback_gets_the_whole_state() {
         isLastCutOff = true;
