@@ -60,7 +60,7 @@ final class ByPath<T> {
      * no live entry, because {@link #hasLiveWithin} remembers such paths and skips them.
      */
     Collection<List<T>> within(String path) {
-        return fields.subMap(path, endOf(path)).values();
+        return fields.subMap(path, Leaf.endOf(path)).values();
     }
 
     /**
@@ -72,7 +72,9 @@ final class ByPath<T> {
         if (maybeLive == null) {
             maybeLive = new TreeSet<>(fields.keySet());
         }
-        for (Iterator<String> paths = maybeLive.subSet(path, endOf(path)).iterator(); paths.hasNext(); paths.remove()) {
+        for (Iterator<String> paths = maybeLive.subSet(path, Leaf.endOf(path)).iterator();
+                paths.hasNext();
+                paths.remove()) {
             if (fields.getOrDefault(paths.next(), List.of()).stream().anyMatch(isLive)) {
                 return true;
             }
@@ -84,10 +86,5 @@ final class ByPath<T> {
         List<T> all = new ArrayList<>(fields.size());
         fields.values().forEach(all::addAll);
         return all;
-    }
-
-    /** Returns the first string that sorts behind the path and all paths within it. */
-    private static String endOf(String path) {
-        return path + (char) (Leaf.SEPARATOR + 1);
     }
 }

@@ -100,7 +100,7 @@ final class DocumentView {
         if (array != null) {
             return JsonReader.within(toJson(array), array, path);
         }
-        SortedMap<String, FieldView> within = fields.subMap(path, path + (char) (Leaf.SEPARATOR + 1));
+        SortedMap<String, FieldView> within = fields.subMap(path, Leaf.endOf(path));
         StringBuilder json = new StringBuilder();
         if (!within.isEmpty()) {
             write(path, within, json, new ShownTexts());
@@ -125,7 +125,7 @@ final class DocumentView {
             return;
         }
         json.append('{');
-        String rest = path + Leaf.SEPARATOR;
+        String rest = Leaf.within(path, "");
         SortedMap<String, FieldView> left = within.tailMap(rest);
         String separator = "";
         while (!left.isEmpty()) {
@@ -137,7 +137,7 @@ final class DocumentView {
             writeText(child.substring(rest.length()), json);
             json.append(':');
             // No other path lies between the field and the last one within it.
-            String after = child + (char) (Leaf.SEPARATOR + 1);
+            String after = Leaf.endOf(child);
             write(child, left.headMap(after), json, shown);
             left = left.tailMap(after);
         }

@@ -131,7 +131,7 @@ final class JsonReader {
 
     /** Returns the path of a field of an object. */
     String pathOf(String object, String name) {
-        String path = DocumentLimits.checkPath(object + Leaf.SEPARATOR + name);
+        String path = DocumentLimits.checkPath(Leaf.within(object, name));
         pathCharacters += path.length();
         if (pathCharacters > DocumentLimits.MAX_STORED_BYTES) {
             throw RefusedChangeException.tooLarge(

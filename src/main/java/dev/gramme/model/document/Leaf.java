@@ -112,6 +112,17 @@ record Leaf(String path, Kind kind, String text, int index) implements Comparabl
         return path.replace("~", "~0").replace("/", "~1").replace(SEPARATOR, '/');
     }
 
+    /** Returns the path of a field of the object at this path. */
+    static String within(String path, String name) {
+        // The build compiles + to a StringBuilder, which would copy a long path three times.
+        return path.concat(SEPARATOR + name);
+    }
+
+    /** Returns the first string that sorts behind the path and all paths within it. */
+    static String endOf(String path) {
+        return path.concat("" + (char) (SEPARATOR + 1));
+    }
+
     /** Names a field in a message. */
     static String describe(String path) {
         return path.isEmpty() ? "the document" : pointer(path);
