@@ -212,7 +212,7 @@ final class Passes {
                 return false;
             }
             List<Pass.Step> steps = new ArrayList<>();
-            RoutineChecks.OfPartition checks = routine.of(indexed, stored.sizes, event);
+            RoutineChecks.OfPartition checks = routine.of(partition, indexed, stored.sizes, event);
             requested.observe(indexed, event.nanos());
             indexed.forEach(bucket -> addDue(bucket, partition, checks, steps, event));
             addRemovals(stored, allMarkers, steps, event);

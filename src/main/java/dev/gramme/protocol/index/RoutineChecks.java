@@ -8,6 +8,7 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.EventContext;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -23,6 +24,9 @@ import java.util.Map;
  *       stored markers, so a restart changes nothing.
  *   <li>The loop rests after each check, so that partitions that were built together are not checked together.
  * </ul>
+ *
+ * <p>If the clocks were set back, a marker or an index may be dated in the future, and a new marker must follow
+ * the old one. The monotonic clock then measures the partition's interval, so a restart begins it again.
  */
 final class RoutineChecks {
     static final long MIN_INTERVAL_MILLIS = 24 * 3_600_000L;
@@ -43,25 +47,38 @@ final class RoutineChecks {
     private final LoopPartitions loopPartitions;
     private long restEndsNanos = Long.MIN_VALUE;
 
+    /** By partition, when this loop found a date in the future, and so began to measure an interval itself. */
+    private final Map<Integer, Long> measuredSinceNanos = new HashMap<>();
+
     RoutineChecks(NodeId self, LoopPartitions loopPartitions) {
         this.self = self;
         this.loopPartitions = loopPartitions;
     }
 
-    /** @param sizes of one partition's buckets, by name */
-    OfPartition of(List<BucketProperties> indexed, Map<String, BucketPage.BucketSize> sizes, EventContext event) {
-        return new OfPartition(indexed, sizes, event);
+    /** @param sizes of the partition's buckets, by name */
+    OfPartition of(
+            int partition,
+            List<BucketProperties> indexed,
+            Map<String, BucketPage.BucketSize> sizes,
+            EventContext event) {
+        return new OfPartition(partition, indexed, sizes, event);
     }
 
     /** Decides about the indexes in one partition, within one event. */
     final class OfPartition {
+        private final int partition;
         private final Map<String, BucketPage.BucketSize> sizes;
         private final long intervalMillis;
         private final boolean isResting;
+        private final boolean hasMeasuredInterval;
         private final long nowNanos;
 
         private OfPartition(
-                List<BucketProperties> indexed, Map<String, BucketPage.BucketSize> sizes, EventContext event) {
+                int partition,
+                List<BucketProperties> indexed,
+                Map<String, BucketPage.BucketSize> sizes,
+                EventContext event) {
+            this.partition = partition;
             this.sizes = sizes;
             this.nowNanos = event.nanos();
             this.isResting = nowNanos < restEndsNanos;
@@ -74,11 +91,19 @@ final class RoutineChecks {
             long ledPartitions =
                     restMillis == 0 ? 0 : ledPartitions(event.cluster().view());
             this.intervalMillis = Math.max(MIN_INTERVAL_MILLIS, INTERVAL_PER_REST * restMillis * ledPartitions);
+            long measuredNanos = nowNanos - measuredSinceNanos.getOrDefault(partition, nowNanos);
+            this.hasMeasuredInterval = !isResting && measuredNanos / EventContext.NANOS_PER_MILLI >= intervalMillis;
+            if (hasMeasuredInterval) {
+                measuredSinceNanos.remove(partition);
+            }
         }
 
         /** Returns whether to check the index now, and if so counts its time. */
         boolean begins(BucketProperties bucket, Index index, long ageMillis) {
-            if (isResting || ageMillis < intervalMillis) {
+            if (ageMillis < 0) {
+                measuredSinceNanos.putIfAbsent(partition, nowNanos);
+            }
+            if (isResting || (ageMillis < intervalMillis && !hasMeasuredInterval)) {
                 return false;
             }
             // The loop may look for due checks only once an hour. If each rest began now, even a short one would allow

@@ -13,6 +13,7 @@ import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.PartialEffects;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -34,8 +35,12 @@ class RoutineChecksTest {
             .filter(partition -> self.equals(cluster.view().firstWritableOwner(partition)))
             .count();
 
-    /** Looks at each partition once an hour, as {@link Passes} does. Returns how often each was checked. */
     private int[] checks(long keysOfNode, int days) {
+        return checks(keysOfNode, days, 0);
+    }
+
+    /** Looks at each partition once an hour, as {@link Passes} does. Returns how often each was checked. */
+    private int[] checks(long keysOfNode, int days, long firstMarkerMillis) {
         RoutineChecks routine = new RoutineChecks(self, LoopPartitions.ALL);
         String hidden = Entries.bucketOf("b", index);
         Map<String, BucketPage.BucketSize> sizes = Map.of(
@@ -44,13 +49,14 @@ class RoutineChecksTest {
                 hidden,
                 new BucketPage.BucketSize(hidden, keysOfNode / led, 0));
         long[] markers = new long[led];
+        Arrays.fill(markers, firstMarkerMillis);
         int[] checks = new int[led];
         for (long millis = 0; millis <= 24 * days * HOUR_MILLIS; millis += HOUR_MILLIS) {
             EventContext event =
                     new EventContext(cluster, new Now(millis * 1_000_000, millis), new PartialEffects() {});
             for (int i = 0; i < led; i++) {
-                if (routine.of(List.of(bucket), sizes, event).begins(bucket, index, millis - markers[i])) {
-                    markers[i] = millis;
+                if (routine.of(i, List.of(bucket), sizes, event).begins(bucket, index, millis - markers[i])) {
+                    markers[i] = Math.max(millis, markers[i]);
                     checks[i]++;
                 }
             }
@@ -61,6 +67,17 @@ class RoutineChecksTest {
     @Test
     void a_small_index_is_checked_daily() {
         assertThat(checks(10_000, 10)).containsOnly(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {7, 50, 87_600})
+    void a_small_index_is_checked_daily_after_the_clocks_were_set_back(long hours) {
+        assertThat(checks(10_000, 10, hours * HOUR_MILLIS)).containsOnly(10);
+    }
+
+    @Test
+    void markers_in_the_future_do_not_make_checks_of_a_large_index_more_frequent() {
+        assertThat(checks(20_000_000, 400, 87_600 * HOUR_MILLIS)).isEqualTo(checks(20_000_000, 400));
     }
 
     @ParameterizedTest

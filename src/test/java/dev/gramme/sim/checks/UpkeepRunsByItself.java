@@ -2,7 +2,8 @@ package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.HybridLogicalClock;
-import dev.gramme.model.version.Version;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.cluster.SimCluster;
@@ -71,7 +72,9 @@ public final class UpkeepRunsByItself {
         deleted.stream()
                 .filter(key -> !cluster.mergedState(key).siblings().isEmpty())
                 .forEach(key -> undone.add("after a day, " + key + " still has " + cluster.mergedState(key)));
-        boolean hasIndexes = cluster.nodes().stream()
+        // A former member may still know an index that was dropped after it left.
+        boolean hasIndexes = cluster.rings().settled().memberIds().stream()
+                .map(cluster::node)
                 .filter(SimNode::isUp)
                 .flatMap(node -> node.buckets().values().stream())
                 .anyMatch(bucket -> !bucket.indexes().all().isEmpty());
@@ -91,15 +94,17 @@ public final class UpkeepRunsByItself {
         TreeSet<Key> keys = new TreeSet<>();
         cluster.history().writes().stream().map(Write::key).forEach(keys::add);
         return keys.stream()
-                .filter(key -> {
-                    List<Version> siblings = cluster.mergedState(key).siblings();
-                    return !siblings.isEmpty()
-                            && siblings.stream()
-                                    .allMatch(version -> version.content().tombstone()
-                                            && HybridLogicalClock.millis(version.time())
-                                                    < nowMillis - MAX_DRIFT_MILLIS);
-                })
+                .filter(key -> wasDeletedBefore(cluster.mergedState(key), nowMillis - MAX_DRIFT_MILLIS))
                 .toList();
+    }
+
+    /** A purge forgets a strong key's promise, so it must wait until that ballot is as old as the tombstones. */
+    private static boolean wasDeletedBefore(VersionSet state, long millis) {
+        return !state.siblings().isEmpty()
+                && HybridLogicalClock.millis(Register.of(state).promised().time()) < millis
+                && state.siblings().stream()
+                        .allMatch(version ->
+                                version.content().tombstone() && HybridLogicalClock.millis(version.time()) < millis);
     }
 
     private long indexPasses() {
