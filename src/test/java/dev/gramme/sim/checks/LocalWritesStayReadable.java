@@ -103,8 +103,7 @@ public final class LocalWritesStayReadable extends LiveChecker {
     }
 
     private boolean answersWithout(SimNode owner, int partition, LocalWrite write) {
-        return !cluster.pool().isDestroyed(owner.id())
-                && !owner.disk().incompletePartitions().isIncomplete(partition)
+        return WritesStayReadable.countsForReads(cluster, owner.id(), partition)
                 && !owner.stored()
                         .state(write.key)
                         .context()

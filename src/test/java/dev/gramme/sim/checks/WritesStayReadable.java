@@ -2,6 +2,7 @@ package dev.gramme.sim.checks;
 
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -58,10 +59,11 @@ public final class WritesStayReadable extends LiveChecker {
     }
 
     /** Checks all writes of the partitions whose owners differ when a node starts to read by another ring. */
-    public void readsFrom(NodeId reader, Ring before, Ring now) {
-        if (before.members().isEmpty()) {
+    public void readsFrom(NodeId reader, Ring before, ClusterView view) {
+        if (before.members().isEmpty() || !mayReadStrictly(reader, view)) {
             return;
         }
+        Ring now = view.ring();
         byPartition.forEach((partition, writes) -> {
             if (!now.owners(partition).equals(before.owners(partition))) {
                 writes.forEach(write -> checkReadable(
@@ -122,18 +124,31 @@ public final class WritesStayReadable extends LiveChecker {
         }
     }
 
-    /**
-     * Returns the nodes whose reads the others answer. A joining node that missed a ring change still reads by the ring
-     * before it, and every member of the new ring refuses its reads. So does a node that has left, if its disk was too
-     * full to note that.
-     */
     private List<NodeProcess> readers() {
-        Ring newest = cluster.rings().settled();
         return cluster.serving().stream()
-                .filter(reader -> newest.members().containsKey(reader.node())
-                        || (reader.topology().settled().members().containsKey(reader.node())
-                                && reader.view().ring().version() >= newest.version()))
+                .filter(reader -> mayReadStrictly(reader.node(), reader.view()))
                 .toList();
+    }
+
+    /**
+     * Returns false if the node reads by a ring that has been replaced, and no strict read can succeed that way. The
+     * members refuse the reads of a node outside the newest ring, such as a joining one that missed a change. A member
+     * whose disk was rolled back to an earlier ring coordinates none, unless it takes that ring for current.
+     */
+    private boolean mayReadStrictly(NodeId reader, ClusterView view) {
+        Ring newest = cluster.rings().settled();
+        return view.ring().version() >= newest.version() || (newest.members().containsKey(reader) && view.isCurrent());
+    }
+
+    /**
+     * Whether the owner's answer counts for a strict or local read. It does not if the replica is incomplete, or if the
+     * node is about to learn of a rollback. A founder that founded its cluster again is in no other node's quorum.
+     */
+    static boolean countsForReads(SimCluster cluster, NodeId owner, int partition) {
+        return !cluster.hasFoundedAgain(owner)
+                && !cluster.pool().isDestroyed(owner)
+                && !cluster.rollbacks().awaitsVerdict(owner)
+                && !cluster.node(owner).disk().incompletePartitions().isIncomplete(partition);
     }
 
     private void checkReadable(
@@ -156,18 +171,10 @@ public final class WritesStayReadable extends LiveChecker {
             owners.add(evicted);
         }
         List<NodeId> holders = holders(write, owners, without);
-        // An incomplete owner counts for no read, and a founder that founded its cluster again is in no other node's
-        // quorum. Of any R other owners, one must have the write.
+        // Of any R owners that count, one must have the write.
         long withoutWrite = owners.stream()
                 .filter(owner -> !holders.contains(owner))
-                .filter(owner -> owner.equals(without)
-                        || !(cluster.hasFoundedAgain(owner)
-                                || cluster.pool().isDestroyed(owner)
-                                || cluster.rollbacks().awaitsVerdict(owner)
-                                || cluster.node(owner)
-                                        .disk()
-                                        .incompletePartitions()
-                                        .isIncomplete(partition)))
+                .filter(owner -> owner.equals(without) || countsForReads(cluster, owner, partition))
                 .count();
         int w = cluster.quorums().nodes(write.w, true, ring);
         if (withoutWrite > owners.size() - Math.min(w, owners.size())) {

@@ -189,7 +189,7 @@ final class EffectRunner {
             cluster.ringChangeRules().published(node.id(), now);
             cluster.smallDisks().published(now);
             if (now.serves(node.id())) {
-                cluster.readability().readsFrom(node.id(), before.ring(), next.ring());
+                cluster.readability().readsFrom(node.id(), before.ring(), next);
                 cluster.localWrites().readsFrom(before.ring(), next.ring());
             }
         }
