@@ -52,7 +52,7 @@ public final class PartitionCleanup {
      */
     private final BitSet filledByOwners = new BitSet();
     /**
-     * Partitions in which this node may have accepted writes alone. The transfer of a cancelled change may have made
+     * Partitions in which this node may hold the last copy of a write. The transfer of a cancelled change may have made
      * them complete, so they are marked incomplete again before they are dropped.
      */
     private final BitSet notHandedOff = new BitSet();
@@ -90,16 +90,18 @@ public final class PartitionCleanup {
         boolean hasRejoined = transferStore.incompletePartitions().hasRejoined();
         for (int p : loopPartitions.among(next.settled().partitions())) {
             boolean isOwned = next.settled().owns(self, p);
-            boolean isGainedEmpty = next.owns(self, p) && !transferStore.holds(p);
+            // A sole owner may lose its disk during the change, and the new owners then have the only copies.
+            boolean hasSoleOwner = next.settled().owners(p).size() == 1;
+            boolean isGainedEmpty = next.owns(self, p) && !transferStore.holds(p) && !hasSoleOwner;
             // An evicted member may have missed the end of the change that filled the partition, and then can't tell
             // whether the owners have all that it holds. So it does not rely on that.
             filledByOwners.set(
                     p, !isOwned && !next.latest().isEvicted(self) && (filledByOwners.get(p) || isGainedEmpty));
             // This node once ran alone or was removed, and has rejoined the cluster. It may hold writes that no owner
             // has, so it must hand the data off before it drops it.
-            boolean mayHaveLoneWrites =
-                    hasRejoined && (isStart || next.gains(self, p)) && !filledByOwners.get(p) && transferStore.holds(p);
-            notHandedOff.set(p, !isOwned && (notHandedOff.get(p) || mayHaveLoneWrites));
+            boolean mayHaveLoneWrites = hasRejoined && !filledByOwners.get(p) && transferStore.holds(p);
+            boolean mayHaveLastCopy = (isStart || next.gains(self, p)) && (mayHaveLoneWrites || hasSoleOwner);
+            notHandedOff.set(p, !isOwned && (notHandedOff.get(p) || mayHaveLastCopy));
             toDrop.set(p, isDroppable(p) && transferStore.holds(p));
         }
     }

@@ -38,6 +38,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PartitionCleanupTest {
     private static final NodeId SELF = new NodeId("n1");
     private static final NodeId OTHER = new NodeId("n2");
+    private static final NodeId THIRD = new NodeId("n3");
     private static final int PARTITION = 0;
     private static final ClusterState CLUSTER = NoPurges.cluster(Views.of(ring(2, OTHER), new TreeMap<>()));
 
@@ -155,6 +157,28 @@ class PartitionCleanupTest {
         assertEquals(hasRejoined, disk.holds);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void a_cancelled_join_hands_its_copy_back_to_a_sole_owner_that_may_have_lost_its_disk(boolean restartsAfterwards) {
+        SortedMap<NodeId, RingMember> founder = new TreeMap<>(Map.of(OTHER, new RingMember(OTHER, "z", 100)));
+        Ring alone = new Ring(2, 2, founder, List.of(List.of(OTHER)));
+        if (!restartsAfterwards) {
+            disk.holds = false;
+            Proposal join = new Proposal(1, OTHER, 2, ring(3, SELF), new TreeSet<>());
+            cleanup.topologyChanged(Topologies.of(++epoch, alone, join, Phase.PREPARED, true, new BitSet()));
+            disk.holds = true;
+        }
+
+        cleanup.topologyChanged(Topologies.of(++epoch, alone, null, null, false, new BitSet()));
+        pass(1);
+        pass(1);
+        assertTrue(disk.holds);
+
+        disk.isWritable = true;
+        pass(1);
+        tickAndDrop();
+    }
+
     @Test
     void a_node_that_has_rejoined_drops_at_once_what_a_finished_change_has_moved() {
         disk.losses.hasRejoined = true;
@@ -170,7 +194,8 @@ class PartitionCleanupTest {
         beginRingChange(SELF);
         disk.holds = true;
         disk.losses.markIncomplete(PARTITION);
-        Ring without = Claim.change(ring(3, SELF), List.of(new RingMember(OTHER, "z", 100)))
+        Ring without = Claim.change(
+                        ring(3, SELF), List.of(new RingMember(OTHER, "z", 100), new RingMember(THIRD, "z", 100)))
                 .withEviction(isEvicted ? Eviction.of(SELF, ring(3, SELF)) : null);
         cleanup.topologyChanged(Topologies.of(++epoch, without, null, null, false, new BitSet()));
         pass(1);
@@ -241,8 +266,8 @@ class PartitionCleanupTest {
 
     private static Ring ring(long version, NodeId owner) {
         SortedMap<NodeId, RingMember> members = new TreeMap<>();
-        List.of(SELF, OTHER).forEach(id -> members.put(id, new RingMember(id, "z", 100)));
-        return new Ring(version, 1, members, List.of(List.of(owner)));
+        List.of(SELF, OTHER, THIRD).forEach(id -> members.put(id, new RingMember(id, "z", 100)));
+        return new Ring(version, 2, members, List.of(List.of(owner, THIRD)));
     }
 
     private void pass(long millis) {

@@ -34,6 +34,11 @@ record InspectedDisks(SimCluster cluster) implements Losses.Disks {
     }
 
     @Override
+    public boolean hadSoleOwnersSince(long nanos) {
+        return cluster.rings().since(nanos).anyMatch(ring -> ring.owners(0).size() == 1);
+    }
+
+    @Override
     public boolean agreeOn(Key key) {
         Ring ring = cluster.rings().settled();
         // A backup or a removed member may bring a lost version back at any time.

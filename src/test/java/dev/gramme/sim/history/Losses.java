@@ -48,6 +48,9 @@ public final class Losses {
 
         boolean hasOwnedSince(NodeId node, Key key, long nanos);
 
+        /** Whether a key had a single owner in some ring since that time. */
+        boolean hadSoleOwnersSince(long nanos);
+
         /** Whether the owners of a strong key agree on it, and no other copy is left that could change that. */
         boolean agreeOn(Key key);
     }
@@ -202,7 +205,11 @@ public final class Losses {
             long readFromNanos,
             long readNanos) {
         int lostDisks = lostCopies(holders, invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
-        if (lostDisks >= w || rollbacks.hide(holders, invokedNanos, readFromNanos, readNanos, lostDisks > 1)) {
+        // After a cancelled join, the other copies are outside the ring until they have been handed off.
+        boolean isSoleOwnerLost = lostDisks > 0 && disks != null && disks.hadSoleOwnersSince(readFromNanos);
+        if (lostDisks >= w
+                || isSoleOwnerLost
+                || rollbacks.hide(holders, invokedNanos, readFromNanos, readNanos, lostDisks > 1)) {
             return Excuse.COPIES_LOST;
         }
         return crashesBeforeSync(invokedNanos, answeredNanos) > 0 ? Excuse.NOT_YET_SYNCED : null;

@@ -96,6 +96,11 @@ class LossesTest {
         }
 
         @Override
+        public boolean hadSoleOwnersSince(long nanos) {
+            return false;
+        }
+
+        @Override
         public boolean agreeOn(Key key) {
             return true;
         }
