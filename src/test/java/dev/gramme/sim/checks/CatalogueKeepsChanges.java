@@ -19,9 +19,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All nodes end with the same catalogue. Each property of a bucket has the value of the last request that named it. A
- * table has all its acknowledged changes until somebody deletes it, and is gone once that is acknowledged. Nodes send
- * each other only a small part of the catalogue for each change.
+ * All nodes end with the same catalogue. Each property of a bucket has the value of the last acknowledged request that
+ * named it, or of a later one that a node has applied. A table has all its acknowledged changes until somebody deletes
+ * it, and is gone once that is acknowledged. Nodes send each other only a small part of the catalogue for each change.
  */
 public final class CatalogueKeepsChanges {
     /** @param isUnwritten whether the node's disk had no byte left, so that it may act but is not acknowledged */
@@ -33,6 +33,9 @@ public final class CatalogueKeepsChanges {
             long atNanos,
             boolean isUnwritten) {}
 
+    private record Applied(String bucket, BucketProperty<?> named, Object value, long time) {}
+
+    private final List<Applied> applied = new ArrayList<>();
     private final List<Setting> settings = new ArrayList<>();
     private final List<TableAgreement.Agreed> tableChanges = new ArrayList<>();
 
@@ -53,6 +56,11 @@ public final class CatalogueKeepsChanges {
     public void sent(Message.CataloguePage table) {
         messages++;
         sentBuckets += table.buckets().size();
+    }
+
+    /** A node gossips a change while it writes it, so the change may last even if the node stops before it answers. */
+    public void applied(BucketProperties asked, BucketProperty<?> named, long time) {
+        applied.add(new Applied(asked.bucket(), named, valueOf(named, asked), time));
     }
 
     public void set(
@@ -109,10 +117,10 @@ public final class CatalogueKeepsChanges {
         Object found = valueOf(
                 setting.named(),
                 all.getOrDefault(bucket, BucketProperties.builder(bucket).build()));
-        if (settings.stream()
-                .filter(other -> other.asked().bucket().equals(bucket) && other.named() == setting.named())
-                .noneMatch(other -> other.time() >= setting.time()
-                        && valueOf(other.named(), other.asked()).equals(found))) {
+        if (applied.stream()
+                .filter(other -> other.bucket().equals(bucket) && other.named() == setting.named())
+                .noneMatch(
+                        other -> other.time() >= setting.time() && other.value().equals(found))) {
             return Optional.of(setting + " is undone: the bucket has " + found);
         }
         return Optional.empty();

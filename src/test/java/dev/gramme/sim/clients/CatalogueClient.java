@@ -10,6 +10,7 @@ import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.cluster.NodeProcess;
@@ -18,6 +19,7 @@ import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.scenario.Workload;
 import dev.gramme.sim.tables.TablesOfProcess;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -110,7 +112,16 @@ public final class CatalogueClient {
                                 : known.quorum())
                 .build()
                 .with(named.equals(BucketProperty.INDEXES) ? Indexes.of(indexes) : known.indexes());
-        process.changeBuckets(request -> new ControlEvent.SetBucket(request, asked, Set.of(named)), answer -> {
+        send(process, asked, named);
+    }
+
+    private void send(NodeProcess process, BucketProperties asked, BucketProperty<?> named) {
+        Consumer<ControlEffect.BucketSet> decided = decision -> {
+            if (decision.error().isEmpty()) {
+                checker.applied(asked, named, decision.properties().timeOf(named));
+            }
+        };
+        process.changeBuckets(request -> new ControlEvent.SetBucket(request, asked, Set.of(named)), decided, answer -> {
             if (answer.error().isEmpty()) {
                 checker.set(
                         process.node(),
@@ -165,8 +176,17 @@ public final class CatalogueClient {
 
     /** Compares each table with its strong key, as the upkeep of tables does, and returns the findings. */
     public List<String> settleAndCheck() {
-        TABLES.forEach(table -> agree(random.pick(cluster.serving()), table, "", present -> null, outcome -> {}));
-        cluster.timeline().runUntil(cluster.timeline().nowNanos() + 2 * Timeline.SECOND);
+        Set<String> open = new HashSet<>(TABLES);
+        for (String table : TABLES) {
+            agree(random.pick(cluster.serving()), table, "", present -> null, outcome -> open.remove(table));
+        }
+        // A read may complete an unanswered change, which takes many round trips. Only then can gossip spread it.
+        Timeline timeline = cluster.timeline();
+        long deadlineNanos = timeline.nowNanos() + 10 * Timeline.SECOND;
+        while (!open.isEmpty() && timeline.nowNanos() < deadlineNanos) {
+            timeline.runUntil(timeline.nowNanos() + Timeline.SECOND / 10);
+        }
+        timeline.runUntil(timeline.nowNanos() + 2 * Timeline.SECOND);
         return checker.findings(
                 cluster.serving().stream().map(this::catalogueOf).toList(), cluster.history());
     }

@@ -77,8 +77,10 @@ final class EffectRunner {
                 process.note("publishes " + publish.changed());
                 process.postToDataPlanes(new DataEvent.BucketsChanged(publish.buckets()));
             }
-            case ControlEffect.BucketSet set ->
+            case ControlEffect.BucketSet set -> {
+                process.decided(set);
                 node.catalogueFile().afterWrites(() -> node.run(process, () -> process.answer(set)));
+            }
             case ControlEffect.PublishAccessKeys publish -> process.note(publish);
             case ControlEffect.AccessKeysCompared compared -> process.answer(compared);
             case ControlEffect.Contact contact ->
