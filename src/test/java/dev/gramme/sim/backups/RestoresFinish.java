@@ -48,8 +48,8 @@ public final class RestoresFinish {
 
     /** Repeats the restores that have failed. Call it when the faults have healed and dead members are removed. */
     public List<String> await() {
-        long deadlineNanos = timeline.nowNanos() + SimRestoreRun.scaled(FINISH_NANOS, cluster);
-        while (restores.stream().anyMatch(Restore::isOpen) && timeline.nowNanos() < deadlineNanos) {
+        BooleanSupplier hasTime = cluster.distantPages().timeout(SimRestoreRun.scaled(FINISH_NANOS, cluster));
+        while (restores.stream().anyMatch(Restore::isOpen) && hasTime.getAsBoolean()) {
             restores.stream().filter(Restore::isDue).forEach(restore -> restore.run(Timeline.MILLI));
             timeline.runUntil(timeline.nowNanos() + STEP_NANOS);
         }

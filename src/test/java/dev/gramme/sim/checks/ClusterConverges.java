@@ -23,6 +23,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -79,16 +80,17 @@ public final class ClusterConverges {
         long roundTripNanos = cluster.sites().roundTripMillis() * Timeline.MILLI
                 + cluster.network().conditions().addedRoundTripNanos();
         long limitNanos = LIMIT_NANOS + ROUND_TRIPS_PER_PARTITION * cluster.partitions() * roundTripNanos;
-        long deadline = timeline.nowNanos() + limitNanos;
+        long startNanos = timeline.nowNanos();
+        BooleanSupplier hasTime = cluster.distantPages().timeout(limitNanos);
         List<String> remaining = check.get();
-        while (!remaining.isEmpty() && timeline.nowNanos() < deadline) {
+        while (!remaining.isEmpty() && hasTime.getAsBoolean()) {
             operator.run();
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
             remaining = check.get();
         }
         cluster.history().tally().judged(getClass(), cluster.partitions() - excused.size());
         excused.forEach(partition -> cluster.history().tally().excused(getClass(), Excuse.NO_MAJORITY));
-        String limit = History.seconds(limitNanos) + " after the last fault ";
+        String limit = History.seconds(timeline.nowNanos() - startNanos) + " after the last fault ";
         return remaining.stream().map(limit::concat).toList();
     }
 

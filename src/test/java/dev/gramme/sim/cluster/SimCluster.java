@@ -109,6 +109,7 @@ public final class SimCluster {
     private final boolean purging;
     private final Map<MetricEvent, Long> metricEvents = new EnumMap<>(MetricEvent.class);
     private final Map<RareCase, Long> rareCases = new EnumMap<>(RareCase.class);
+    private final DistantPages distantPages = new DistantPages(this);
     private final SettledRings rings = new SettledRings(this);
     private final AcknowledgementsAreDurable acknowledgements = new AcknowledgementsAreDurable(this);
     private final TimeFollowsMajority times = new TimeFollowsMajority(this);
@@ -309,6 +310,10 @@ public final class SimCluster {
 
     public Scenario scenario() {
         return scenario;
+    }
+
+    public DistantPages distantPages() {
+        return distantPages;
     }
 
     public Limits limits() {

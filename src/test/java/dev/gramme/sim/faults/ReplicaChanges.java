@@ -9,6 +9,7 @@ import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.scenario.Feature;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Injects {@link Fault#CHANGE_REPLICAS}. A change needs all members, so few of them complete during the other faults.
@@ -54,8 +55,9 @@ public final class ReplicaChanges {
         // each step gets a multiple of the limit, and more between sites.
         int limitsPerStep = cluster.sites().areApart() ? 4 : 2;
         boolean isSlow = cluster.scenario().has(Feature.SMALL_PAGES);
-        long endNanos = timeline.nowNanos() + LIMIT_NANOS * (isSlow ? limitsPerStep * (wanted - step) : 1);
-        while (step < wanted && timeline.nowNanos() < endNanos) {
+        BooleanSupplier hasTime =
+                cluster.distantPages().timeout(LIMIT_NANOS * (isSlow ? limitsPerStep * (wanted - step) : 1));
+        while (step < wanted && hasTime.getAsBoolean()) {
             ringChanges.removeAllDestroyed();
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
         }

@@ -250,9 +250,8 @@ public final class RingChangeInjector {
 
     /** Runs the healed cluster until no destroyed member is left in the ring, or for a minute. */
     public void awaitRemovals() {
-        for (int seconds = 0;
-                seconds < 60 && cluster.pool().destroyed().stream().anyMatch(this::isStillNeeded);
-                seconds++) {
+        BooleanSupplier hasTime = cluster.distantPages().timeout(60 * Timeline.SECOND);
+        while (hasTime.getAsBoolean() && cluster.pool().destroyed().stream().anyMatch(this::isStillNeeded)) {
             removeAllDestroyed();
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
         }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * The StatefulSet's controller, the kubelets and the API server. Like the real ones, they see only readiness, delete
@@ -248,7 +249,8 @@ public final class SimStatefulSet {
         outageEndNanos = 0;
         maxStalenessNanos = 0;
         isHealed = true;
-        for (int second = 0; second < MAX_SETTLING_SECONDS && !isSettled(); second++) {
+        BooleanSupplier hasTime = cluster.distantPages().timeout(MAX_SETTLING_SECONDS * Timeline.SECOND);
+        while (hasTime.getAsBoolean() && !isSettled()) {
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
             if (isLeaveStalled) {
                 scale(cluster.nodes().size());

@@ -1,0 +1,70 @@
+package dev.gramme.sim.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.engine.Trace;
+import dev.gramme.sim.scenario.Scenario;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+class DistantPagesTest {
+    private static final String SMALL = "two sites + SMALL_PAGES";
+    private static final int PAGES = 20;
+    private static final int TIMEOUT = 5;
+
+    @Test
+    void each_new_page_from_another_site_adds_a_round_trip() {
+        assertThat(roundTripsUntilTimeout(SMALL, /* isNear= */ false, page -> List.of("k" + page)))
+                .isEqualTo(TIMEOUT + PAGES);
+    }
+
+    @Test
+    void simultaneous_pages_count_once() {
+        assertThat(roundTripsUntilTimeout(SMALL, /* isNear= */ false, page -> List.of("a" + page, "b" + page)))
+                .isEqualTo(TIMEOUT + PAGES);
+    }
+
+    @Test
+    void a_transfer_that_keeps_starting_again_gains_no_time() {
+        assertThat(roundTripsUntilTimeout(SMALL, /* isNear= */ false, page -> List.of("k" + page % 2)))
+                .isEqualTo(TIMEOUT + 2);
+    }
+
+    @Test
+    void pages_within_a_site_or_of_the_usual_size_add_nothing() {
+        assertThat(roundTripsUntilTimeout(SMALL, /* isNear= */ true, page -> List.of("k" + page)))
+                .isEqualTo(TIMEOUT);
+        assertThat(roundTripsUntilTimeout("two sites", /* isNear= */ false, page -> List.of("k" + page)))
+                .isEqualTo(TIMEOUT);
+    }
+
+    private static int roundTripsUntilTimeout(String scenario, boolean isNear, IntFunction<List<String>> keys) {
+        SimCluster cluster = new SimCluster(Scenario.named(scenario), 1, Tampering.NONE, new Trace(null));
+        List<NodeId> nodes = cluster.nodes().stream().map(SimNode::id).toList();
+        NodeId receiver = nodes.getFirst();
+        NodeId source = nodes.stream()
+                .skip(1)
+                .filter(node -> cluster.sites().areTogether(receiver, node) == isNear)
+                .findFirst()
+                .orElseThrow();
+        long roundTripNanos = cluster.sites().roundTripMillis() * Timeline.MILLI;
+        BooleanSupplier hasTime = cluster.distantPages().timeout(TIMEOUT * roundTripNanos);
+        int roundTrips = 0;
+        for (; hasTime.getAsBoolean(); roundTrips++) {
+            for (String key : roundTrips < PAGES ? keys.apply(roundTrips) : List.<String>of()) {
+                Message pull = new Message.PullKeys(
+                        roundTrips, 0, new Proposal.Id(1, receiver, 0), List.of(Key.of("carts", key)));
+                cluster.distantPages().sent(receiver, source, pull);
+            }
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + roundTripNanos);
+        }
+        return roundTrips;
+    }
+}
