@@ -213,7 +213,7 @@ public final class ReplicaSelector {
         }
         if (!strict) {
             for (NodeId node : list.spare()) {
-                if (!node.equals(self) && latency.hasRoom(node)) {
+                if (node.equals(self) || latency.hasRoom(node)) {
                     nodes.add(node);
                 }
             }

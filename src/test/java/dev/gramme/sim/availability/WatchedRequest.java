@@ -214,15 +214,8 @@ public final class WatchedRequest {
         if (request.isPut() || request.options().strict()) {
             return hindrances.of(node).isEmpty();
         }
-        // The asked node reads its own hints only once it is among the first N nodes that it takes for up.
-        boolean isSpare = node.equals(asked.node())
-                && !isCalm()
-                && views.stream()
-                        .anyMatch(view ->
-                                view.forReads(request.partition()).spare().contains(node));
-        return !isSpare
-                && (hindrances.of(node).isEmpty()
-                        || (!hasDamagedOwner && hindrances.of(node).equals(Set.of(Excuse.COPY_INCOMPLETE))));
+        return hindrances.of(node).isEmpty()
+                || (!hasDamagedOwner && hindrances.of(node).equals(Set.of(Excuse.COPY_INCOMPLETE)));
     }
 
     /** A change of zones adds quorums in other sites, and a site's only owner needs a second disk nearby. */

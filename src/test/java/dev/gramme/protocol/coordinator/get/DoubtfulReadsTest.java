@@ -99,6 +99,16 @@ class DoubtfulReadsTest {
     }
 
     @Test
+    void a_node_is_its_own_fallback_if_all_but_one_owner_refuse() {
+        MiniCluster four = new MiniCluster(4, 3);
+        four.owners(KEY).stream().skip(1).forEach(owner -> four.disks.get(owner).broken = true);
+
+        GetOutcome outcome = four.get(four.nonOwner(KEY), KEY, MiniCluster.options(2, 0, false, 100));
+
+        assertThat(outcome).isInstanceOf(GetOutcome.Read.class);
+    }
+
+    @Test
     void one_intact_owner_confirms_a_miss_although_the_others_are_damaged() {
         five.disks.get(holder).owned.remove(KEY);
         five.start(holder);
