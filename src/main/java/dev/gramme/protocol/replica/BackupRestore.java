@@ -86,7 +86,7 @@ public final class BackupRestore {
             for (NodeId owner : owners) {
                 if (!owner.equals(self)) {
                     PurgeFences fences = clusterState.purgeFences();
-                    hints.recordFence(partition, key, fences.fenceOfRestored(partition, fence), fences);
+                    hints.recordFence(partition, key, fences.fenceOfRestored(partition, fence));
                     // If this node is an owner too, the hint only points to its own state.
                     VersionSet hint = hints.hint(partition, key, owner, entry.state(), own, clusterState.policy(key));
                     batch.setHint(partition, key, owner, hint, out);

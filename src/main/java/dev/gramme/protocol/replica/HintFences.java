@@ -70,6 +70,11 @@ final class HintFences {
         return known != null && known.fence.isAtLeast(fence);
     }
 
+    /** Lets the hint for the key count as old. */
+    void forget(Key key) {
+        hints.remove(key);
+    }
+
     void clear() {
         hints.clear();
     }

@@ -9,7 +9,6 @@ import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.report.MetricEvent;
 import java.util.ArrayList;
@@ -128,10 +127,10 @@ final class HintWriter {
      * Notes that a hint is about to be stored, and that its fence is at least {@code fence}. If this node later learns
      * that it has missed a purge, it keeps the hints that are known to be newer.
      */
-    void recordFence(int partition, Key key, PurgeFence fence, PurgeFences purgeFences) {
-        if (purgeFences.promisedFence(partition).isNone()) {
-            // As far as this node knows, the partition has never had a purge, so it saves the memory for an entry.
-            // Should it learn that it has missed one, the hint counts as old, which can bring no deleted value back.
+    void recordFence(int partition, Key key, PurgeFence fence) {
+        if (fence.isNone()) {
+            // The state is older than any purge. A hint without an entry counts as old too, so save the memory.
+            hintFences.forget(key);
             return;
         }
         boolean first = stateView.hinted(partition, key).isEmpty();

@@ -170,7 +170,7 @@ public final class PeerRequestHandler {
             return false;
         }
         if (!isAskedAsOwner) {
-            replica.hints().recordFence(partition, message.key(), message.fence(), clusterState.purgeFences());
+            replica.hints().recordFence(partition, message.key(), message.fence());
         }
         WriteId writeId = replica.merge(partition, message.key(), state, message.delta(), hintFor, event);
         // Without a write, the state is durable already.

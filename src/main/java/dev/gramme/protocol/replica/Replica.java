@@ -283,7 +283,10 @@ public final class Replica implements LocalReplica {
         }
         // A client's write is new, whatever fence this node has heard of. But it is merged with any hints of the key,
         // and the result then carries their fence.
-        hints.recordFence(partition, target.key(), PurgeFence.HIGHEST, fences);
+        // Before the first promise, save the memory for an entry. A missed purge spares this version anyway.
+        if (!fences.promisedFence(partition).isNone()) {
+        hints.recordFence(partition, target.key(), PurgeFence.HIGHEST);
+}
         return stateView.hinted(partition, target.key()).isEmpty()
                 ? fences.fence(partition)
                 : fences.promisedFence(partition);
@@ -298,7 +301,7 @@ public final class Replica implements LocalReplica {
         if (target.isOwned()) {
             return PurgeFence.min(found, fences.fence(target.partition()));
         }
-        hints.recordFence(target.partition(), target.key(), found, fences);
+        hints.recordFence(target.partition(), target.key(), found);
         return PurgeFence.min(found, fences.promisedFence(target.partition()));
     }
 
@@ -437,7 +440,7 @@ public final class Replica implements LocalReplica {
             return null;
         }
         try {
-            hints.recordFence(partition, key, fence, purgeFences);
+            hints.recordFence(partition, key, fence);
             return hints.keep(partition, key, owner, state, event.cluster(), event.out());
         } catch (StoreBrokenException e) {
             // The hint points to a state that can't be read now. It stays, and is delivered when the state can be read.

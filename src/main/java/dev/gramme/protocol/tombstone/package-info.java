@@ -142,7 +142,7 @@
  *       hints. Owners refuse them after a purge.
  *   <li><b>A disk restored under a running node.</b> If the node restarts before it hears of a purge, it can't tell
  *       what it has received since from the older data, and quarantines all of it: writes that it alone has
- *       acknowledged (W = 1), writes replicated to it, and hints that it took before it knew of any promise.
+ *       acknowledged (W = 1) and writes replicated to it. It drops the hints that it took before the restart.
  *   <li><b>An owner that loses its partition between promise and purge.</b> If it promised a fence, missed the purge,
  *       lost the partition's file and was filled again, it still accepts an old copy that was on its way all that time.
  *   <li><b>Many own writes.</b> A node that quarantines a partition keeps at most 4,096 keys, or 4 MiB, of what it

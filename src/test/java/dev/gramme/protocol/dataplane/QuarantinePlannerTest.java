@@ -341,6 +341,25 @@ class QuarantinePlannerTest {
     }
 
     @Test
+    void a_node_that_has_promised_nothing_keeps_the_hints_that_are_newer_than_the_purge() {
+        mint(key(1), null);
+        VersionSet state = disk.owned.get(key(1));
+        replica = bootId();
+        EventContext event = event(NoPurges.cluster(cluster.view()));
+        for (Key key : List.of(key(2), key(3))) {
+            replica.eventBegins();
+            replica.keepHint(P, key, owner, state, PROMISED, event);
+        }
+        replica.eventBegins();
+        replica.keepHint(P, key(3), owner, state, PurgeFence.NONE, event);
+        replica.eventBegins();
+
+        assertThat(quarantine().withoutHints(P, PROMISED, true).mutations())
+                .as("only the hint into which older data was merged")
+                .containsExactly(new Mutation.DropHint(P, key(3), owner));
+    }
+
+    @Test
     void a_store_that_breaks_after_the_search_is_not_taken_for_empty() {
         mint(key(1), null);
         QuarantinePlanner planner = quarantine();
