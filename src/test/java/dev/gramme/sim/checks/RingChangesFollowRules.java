@@ -21,6 +21,7 @@ import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
+import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.history.VersionLedger.KnownVersion;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -170,18 +172,19 @@ public final class RingChangesFollowRules extends LiveChecker {
      *
      * @param topology the one that this loop knows. If the node already has a newer one, the new owners copy nothing
      *     before the loop has caught up with it, so they will get what the old owner has just stored.
+     * @param missedPurge selects the partitions that others have purged without this node's promise
      */
-    public void checkDroppedHints(SimNode self, Topology topology, List<Mutation> mutations) {
+    public void checkDroppedHints(SimNode self, Topology topology, List<Mutation> mutations, IntPredicate missedPurge) {
         for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.DropHint drop && !Bucket.isStrong(drop.key())) {
                 Hints.Hint hint = self.disk().visible().hintsOf(drop.key()).get(drop.owner());
-                for (NodeId newOwner : hint == null ? List.<NodeId>of() : newOwnersAfter(topology, drop)) {
-                    VersionSet hinted =
-                            hint.state().isEmpty() ? self.disk().visible().state(drop.key()) : hint.state();
-                    if (!knows(newOwner, drop.key(), hinted)
+                if (hint == null) {
+ continue;
+ }
+ for (NodeId newOwner : newOwnersAfter(topology, drop)) {
+                    if (!knows(newOwner, drop.key(), stateOf(self, hint))
                             && !willKnow(newOwner, drop.key(), mutations)
-                            && !isDeliveredAndOutdated(drop, hinted, mutations)
-                            && judges(excuseForDropping(self, drop, hinted, mutations))) {
+                            && !isOutdatedAndMayGo(self, drop, hint, mutations, missedPurge)) {
                         addFinding(self.id() + " drops the hint for " + drop.owner() + " of " + drop.key()
                                 + ", but the new owner " + newOwner + " does not know it");
                     }
@@ -190,40 +193,43 @@ public final class RingChangesFollowRules extends LiveChecker {
         }
     }
 
-    /**
-     * A rollback brings delivered hints back. After a missed purge, the log entry that promises its fence drops them.
-     */
-    private boolean isDeliveredAndOutdated(Mutation.DropHint drop, VersionSet hinted, List<Mutation> mutations) {
-        return mutations.stream().anyMatch(Mutation.PromiseFence.class::isInstance)
-                && knows(drop.owner(), drop.key(), hinted);
+    private static VersionSet stateOf(SimNode self, Hints.Hint hint) {
+        return hint.state().isEmpty() ? self.disk().visible().state(hint.key()) : hint.state();
     }
 
     /**
-     * A restored node has missed a purge, and has restarted before it could quarantine the partition. It can't tell the
-     * writes that it took before that restart from old data, so it drops their hints too ({@code storage.md}). The
-     * hint's owner must know all other versions.
+     * A node that has missed a purge drops its hints, in the log entry that promises the fence or in earlier ones. That
+     * needs no excuse if the hint was delivered, and only a rollback has brought it back.
      */
-    private @Nullable Excuse excuseForDropping(
-            SimNode self, Mutation.DropHint drop, VersionSet hinted, List<Mutation> mutations) {
-        boolean promisesFence = mutations.stream()
-                .anyMatch(m -> m instanceof Mutation.PromiseFence && m.partition() == drop.partition());
-        CausalContext known = knownBy(drop.owner(), drop.key());
-        List<Dot> undelivered = hinted.siblings().stream()
+    private boolean isOutdatedAndMayGo(
+            SimNode self, Mutation.DropHint drop, Hints.Hint hint, List<Mutation> mutations, IntPredicate missedPurge) {
+        boolean isOutdated = missedPurge.test(drop.partition())
+                || mutations.stream()
+                        .anyMatch(m -> m instanceof Mutation.PromiseFence && m.partition() == drop.partition());
+        return isOutdated
+                && (knows(drop.owner(), drop.key(), stateOf(self, hint)) || !judges(excuseForDropping(self, hint)));
+    }
+
+    /**
+     * After the loss of its disk, a node can't tell an outdated hint from old data, except for the versions that it has
+     * minted since it started ({@code tombstones.md}). Those must stay in the hint, or in the replica to which the hint
+     * points. A node that was removed by force keeps nothing when it joins again.
+     */
+    private @Nullable Excuse excuseForDropping(SimNode self, Hints.Hint hint) {
+        Losses losses = cluster.history().losses();
+        CausalContext delivered = knownBy(hint.owner(), hint.key());
+        boolean losesNewVersion = hint.state().siblings().stream()
                 .map(Version::dot)
-                .filter(dot -> !known.covers(dot))
-                .toList();
-        return promisesFence
-                        && !undelivered.isEmpty()
-                        && undelivered.stream().allMatch(dot -> isMintedBetweenLossAndRestart(self, dot))
+                .anyMatch(dot -> !delivered.covers(dot) && isMintedSinceStart(self, dot));
+        return losses.removed().contains(self.id()) || (losses.hasLostData(self.id()) && !losesNewVersion)
                 ? Excuse.COPIES_LOST
                 : null;
     }
 
-    private boolean isMintedBetweenLossAndRestart(SimNode self, Dot dot) {
+    private boolean isMintedSinceStart(SimNode self, Dot dot) {
         return cluster.history().ledger().find(dot) instanceof KnownVersion version
                 && version.node().equals(self.id())
-                && cluster.history().losses().hadLostDiskBy(self.id(), version.atNanos())
-                && version.atNanos() < Objects.requireNonNull(self.process()).startedNanos();
+                && version.atNanos() >= Objects.requireNonNull(self.process()).startedNanos();
     }
 
     private static List<NodeId> newOwnersAfter(Topology topology, Mutation.DropHint drop) {

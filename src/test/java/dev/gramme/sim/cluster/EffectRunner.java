@@ -311,11 +311,9 @@ final class EffectRunner {
     }
 
     private void persist(int loop, DataEffect.Persist persist) {
-        boolean mustDiscard = false;
         for (Mutation mutation : persist.mutations()) {
             cluster.acknowledgements().written(mutation);
             if (mutation instanceof Mutation.PromiseFence promise && missedPurgeWhileRemoved(promise.partition())) {
-                mustDiscard = true;
                 cluster.history()
                         .losses()
                         .recordMissedPurge(
@@ -324,9 +322,8 @@ final class EffectRunner {
                                 process.startedNanos());
             }
         }
-        if (!mustDiscard) {
-            cluster.ringChangeRules().checkDroppedHints(node, process.topologyOf(loop), persist.mutations());
-        }
+        cluster.ringChangeRules()
+                .checkDroppedHints(node, process.topologyOf(loop), persist.mutations(), this::missedPurge);
         for (Mutation mutation : persist.mutations()) {
             if (mutation instanceof Mutation.QuarantinePartition) {
                 Holdings held = node.disk().holdings(partition -> partition == mutation.partition());

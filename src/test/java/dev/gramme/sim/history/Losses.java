@@ -366,13 +366,6 @@ public final class Losses {
                 .anyMatch(loss -> loss.node.equals(node) && loss.kind == kind && loss.atNanos >= sinceNanos);
     }
 
-    /** Whether the node's disk had lost data, or had gone back to a snapshot, by that time. */
-    public boolean hadLostDiskBy(NodeId node, long nanos) {
-        return losses.stream()
-                .filter(loss -> loss.kind == Kind.SILENT || loss.kind == Kind.WIPED_DISK)
-                .anyMatch(loss -> loss.node.equals(node) && loss.atNanos <= nanos);
-    }
-
     public boolean anyDiskLost() {
         return lostDisks(any -> true, 0, Long.MAX_VALUE) > 0;
     }
