@@ -285,8 +285,8 @@ public final class Replica implements LocalReplica {
         // and the result then carries their fence.
         // Before the first promise, save the memory for an entry. A missed purge spares this version anyway.
         if (!fences.promisedFence(partition).isNone()) {
-        hints.recordFence(partition, target.key(), PurgeFence.HIGHEST);
-}
+            hints.recordFence(partition, target.key(), PurgeFence.HIGHEST);
+        }
         return stateView.hinted(partition, target.key()).isEmpty()
                 ? fences.fence(partition)
                 : fences.promisedFence(partition);

@@ -157,6 +157,18 @@ class RoomForAutomaticChangesTest extends EvictionFixture {
     }
 
     @Test
+    void a_partition_that_only_older_members_own_counts_with_the_size_that_its_receiver_reports() {
+        IntStream.of(1, 2, 4).forEach(number -> storage.put(node(number), NOT_EMPTY));
+        transfers = false;
+        kill(4);
+        assertWaits(Stage.COPYING, "copying");
+        setDisk(3, LARGE_MIB, 900);
+        transfers = true;
+        run(5);
+        assertThat(topology().latest().version()).isOne();
+    }
+
+    @Test
     void a_partition_that_was_smaller_than_its_estimate_delays_nothing() {
         transfers = false;
         kill(4);

@@ -179,9 +179,9 @@ public final class RingChangesFollowRules extends LiveChecker {
             if (mutation instanceof Mutation.DropHint drop && !Bucket.isStrong(drop.key())) {
                 Hints.Hint hint = self.disk().visible().hintsOf(drop.key()).get(drop.owner());
                 if (hint == null) {
- continue;
- }
- for (NodeId newOwner : newOwnersAfter(topology, drop)) {
+                    continue;
+                }
+                for (NodeId newOwner : newOwnersAfter(topology, drop)) {
                     if (!knows(newOwner, drop.key(), stateOf(self, hint))
                             && !willKnow(newOwner, drop.key(), mutations)
                             && !isOutdatedAndMayGo(self, drop, hint, mutations, missedPurge)) {

@@ -8,6 +8,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.eviction.EvictionTimings;
+import dev.gramme.protocol.message.Message.StorageReport;
 import dev.gramme.protocol.message.cluster.StagedChange;
 import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.cluster.NodeProcess;
@@ -70,9 +71,11 @@ public final class Evictions {
                     .filter(partition -> process.topology().settled().owns(node.id(), partition))
                     .filter(node.disk().incompletePartitions()::isIncomplete)
                     .forEach(incomplete::set);
-            process.post(new ControlEvent.StoredBytesChanged(partitions));
-            process.post(new ControlEvent.StorageObserved(
-                    isEmpty, cluster.smallDisks().report(node, incomplete)));
+            StorageReport report = cluster.smallDisks().report(node, incomplete);
+            long storedBytes =
+                    report.partitionBytes().stream().mapToLong(Long::longValue).sum();
+            process.post(new ControlEvent.StoredBytesChanged(partitions == 0 ? 0 : storedBytes));
+            process.post(new ControlEvent.StorageObserved(isEmpty, report));
         }
         cluster.timeline().after(Timeline.SECOND, () -> node.run(process, () -> observe(node, process)));
     }

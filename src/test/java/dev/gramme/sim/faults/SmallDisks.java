@@ -2,7 +2,6 @@ package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
-import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.Message.StorageReport;
@@ -36,7 +35,12 @@ public final class SmallDisks {
     private static final long SAMPLE_NANOS = 50 * Timeline.MILLI;
 
     /** @param unknownSizes the partitions whose sizes its proposer could not learn, because of older versions */
-    private record Plan(Ring before, BitSet unknownSizes) {}
+    private record Plan(Topology topology, BitSet unknownSizes) {
+        boolean gives(NodeId node, int partition) {
+            return !topology.settled().owns(node, partition)
+                    && topology.latest().owns(node, partition);
+        }
+    }
 
     private final SimCluster cluster;
     private final AutomaticChangesDoNoHarm checker;
@@ -84,7 +88,7 @@ public final class SmallDisks {
                             .filter(topology.latest().memberIds()::contains)
                             .noneMatch(owner -> reportsTo(owner, proposal.proposer())))
                     .forEach(unknownSizes::set);
-            plan = new Plan(topology.settled(), unknownSizes);
+            plan = new Plan(topology, unknownSizes);
         }
     }
 
@@ -122,19 +126,20 @@ public final class SmallDisks {
         return sum(sizes) + Collections.max(sizes) + DiskReserve.BASE_BYTES;
     }
 
-    /** As {@link #neededBytes}, without the data and the reserve that the latest plan could not know of. */
+    /**
+     * As {@link #neededBytes}, if the large partitions whose sizes the latest plan could not learn were small. The plan
+     * takes them to be of average size, which is at least that.
+     */
     private long foreseeableBytes(SimNode node) {
         List<Long> sizes = sizes(node);
         long bytes = 0;
         long largestBytes = 0;
         for (int partition = 0; partition < sizes.size(); partition++) {
-            if (plan == null || !plan.unknownSizes().get(partition)) {
-                bytes += sizes.get(partition);
-                largestBytes = Math.max(largestBytes, sizes.get(partition));
-            } else if (plan.before().owns(node.id(), partition)) {
-                // The node had this partition before, so the free space that it told the proposer allowed for it.
-                bytes += sizes.get(partition);
-            }
+            long size = sizes.get(partition);
+            long assumed = plan != null && plan.unknownSizes().get(partition) ? Math.min(size, MIB) : size;
+            // The free space that the node told the proposer allowed for all that it does not receive in this change.
+            bytes += plan != null && plan.gives(node.id(), partition) ? assumed : size;
+            largestBytes = Math.max(largestBytes, assumed);
         }
         return bytes + largestBytes + DiskReserve.BASE_BYTES;
     }

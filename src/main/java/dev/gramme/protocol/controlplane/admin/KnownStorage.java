@@ -19,19 +19,12 @@ public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<N
     public static final KnownStorage NONE =
             new KnownStorage(Collections.emptySortedMap(), Collections.emptySortedMap());
 
-    /**
-     * Returns what each member receives that gains partitions. A partition is as large as the largest replica that one
-     * of its owners reports. If none does, it is taken to be of average size.
-     */
+    /** Returns what each member receives that gains partitions. */
     public SortedMap<NodeId, Intake> intakes(Ring before, Ring after, SortedMap<NodeId, MemberDescriptor> descriptors) {
         long averageBytes = averageBytes(before, descriptors);
         SortedMap<NodeId, Intake> intakes = new TreeMap<>();
         for (int partition = 0; partition < before.partitions(); partition++) {
-            long largestReplica = -1;
-            for (NodeId owner : before.owners(partition)) {
-                largestReplica = Math.max(largestReplica, heldBytes(owner, partition));
-            }
-            long bytes = largestReplica < 0 ? averageBytes : largestReplica;
+            long bytes = partitionBytes(partition, before, after, averageBytes);
             for (NodeId owner : before.owners(partition)) {
                 // A present owner receives nothing of this partition, but it may be the owner's largest.
                 intakes.merge(owner, new Intake(0, 0, 0, 0, /* largestBytes= */ bytes), Intake::plus);
@@ -45,6 +38,23 @@ public record KnownStorage(SortedMap<NodeId, StorageReport> reports, SortedMap<N
         }
         intakes.values().removeIf(intake -> intake.partitions() == 0);
         return intakes;
+    }
+
+    /**
+     * A partition is as large as the largest replica that one of its owners reports. If none does, it is taken to be of
+     * average size, until a receiver reports that it holds more.
+     */
+    private long partitionBytes(int partition, Ring before, Ring after, long averageBytes) {
+        long reported = largestReplica(partition, before);
+        return reported >= 0 ? reported : Math.max(averageBytes, largestReplica(partition, after));
+    }
+
+    /** Returns -1 if no owner has reported it. */
+    private long largestReplica(int partition, Ring ring) {
+        return ring.owners(partition).stream()
+                .mapToLong(owner -> heldBytes(owner, partition))
+                .max()
+                .orElse(-1);
     }
 
     /** Returns -1 if the node has not reported it. */
