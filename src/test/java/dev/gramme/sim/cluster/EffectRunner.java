@@ -337,6 +337,8 @@ final class EffectRunner {
             }
         }
         recordDiscardedHints(persist.mutations());
+        HintExpiries.in(persist.mutations(), node, process.topologyOf(loop))
+                .forEach(cluster.history().losses()::recordExpiredHint);
         boolean accepted = node.disk()
                 .append(
                         persist.mutations(),

@@ -624,9 +624,6 @@ public final class SimCluster {
 
     public void count(MetricEvent metricEvent, long amount) {
         metricEvents.merge(metricEvent, amount, Long::sum);
-        if (metricEvent == MetricEvent.HINT_RETIRED) {
-            history.losses().recordExpiredHint();
-        }
     }
 
     public Map<MetricEvent, Long> metricEvents() {

@@ -2,6 +2,8 @@ package dev.gramme.sim.history;
 
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.deletion.BackgroundDelete;
+import java.util.function.Predicate;
 
 /** A background delete, as the client that began it has seen it. */
 public final class BulkDeletion {
@@ -80,7 +82,7 @@ public final class BulkDeletion {
 
     /** Returns whether the status of the cancellation was not yet fsynced at a crash, or several disks have lost it. */
     public boolean mayHaveLostItsCancellation(History history) {
-        if (history.losses().nodesWith(Losses.Kind.SILENT, cancelledNanos, Long.MAX_VALUE) > 1) {
+        if (areCopiesLost(history.losses(), cancelledNanos)) {
             return true;
         }
         return isCancelled()
@@ -95,12 +97,18 @@ public final class BulkDeletion {
 
     /** Returns whether the status of the delete was not yet fsynced at a crash, or several disks have lost it. */
     public boolean mayBeLost(History history) {
-        if (history.losses().nodesWith(Losses.Kind.SILENT, invokedNanos, Long.MAX_VALUE) > 1) {
+        if (areCopiesLost(history.losses(), invokedNanos)) {
             return true;
         }
         long window = history.losses().maxUnsyncedNanos();
         return window > 0
                 && history.losses().nodesWith(Losses.Kind.UNSYNCED_WRITES, invokedNanos, begunNanos + window) > 0;
+    }
+
+    private static boolean areCopiesLost(Losses losses, long sinceNanos) {
+        Predicate<Holdings> holders = Holdings.withAnyKey(key -> key.bucket().equals(BackgroundDelete.JOBS_BUCKET));
+        return losses.nodesWith(Losses.Kind.SILENT, sinceNanos, Long.MAX_VALUE)
+                >= losses.copiesAtRisk(holders, 2, sinceNanos, Long.MAX_VALUE);
     }
 
     /** Returns whether several disks were rolled back after the delete was requested, unwitnessed by some members. */

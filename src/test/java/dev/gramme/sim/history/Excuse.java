@@ -6,7 +6,10 @@ package dev.gramme.sim.history;
  * why a request need not succeed ({@code torture.md}).
  */
 public enum Excuse {
-    /** Two disks, all replicas, a site or half of a strong key's owners were lost, or a rollback had no witness. */
+    /**
+     * Two disks, all replicas, a site or half of a strong key's owners were lost, or a rollback had no witness. A write
+     * whose hint has expired has one replica fewer.
+     */
     COPIES_LOST,
     /** With {@code --durability interval}, a power failure lost the write before its fsync. */
     NOT_YET_SYNCED,

@@ -58,6 +58,7 @@ public final class Losses {
     /**
      * @param keepsOwnNanos the versions that the node itself has minted since this time are not lost
      * @param ofOwners the copies that all owners had at that moment
+     * @param expired the hints whose writes had too few copies at that moment, one of them on this disk
      */
     private record Loss(
             NodeId node,
@@ -65,7 +66,8 @@ public final class Losses {
             long atNanos,
             long keepsOwnNanos,
             Holdings held,
-            SortedMap<NodeId, Holdings> ofOwners) {}
+            SortedMap<NodeId, Holdings> ofOwners,
+            List<ExpiredHint> expired) {}
 
     private record LostVotes(Holdings keys, long atNanos) {}
 
@@ -81,9 +83,9 @@ public final class Losses {
     private final Map<Key, Long> agreedNanos = new HashMap<>();
 
     private final List<MissedPurge> missedPurges = new ArrayList<>();
+    private final List<ExpiredHint> expiredHints = new ArrayList<>();
     private final Rollbacks rollbacks = new Rollbacks(this::recordLostVotes);
     private @Nullable Disks disks;
-    private boolean hasHintExpired;
 
     Losses(int replicas, long maxUnsyncedNanos) {
         this.replicas = replicas;
@@ -109,7 +111,10 @@ public final class Losses {
     private void add(NodeId node, Kind kind, long nowNanos, long keepsOwnNanos, Holdings held) {
         SortedMap<NodeId, Holdings> ofOwners =
                 disks == null || kind == Kind.UNSYNCED_WRITES ? new TreeMap<>() : disks.ofOwners();
-        losses.add(new Loss(node, kind, nowNanos, keepsOwnNanos, held, ofOwners));
+        List<ExpiredHint> expired = expiredHints.stream()
+                .filter(hint -> kind != Kind.UNSYNCED_WRITES && hint.dependsOn(held, ofOwners.values()))
+                .toList();
+        losses.add(new Loss(node, kind, nowNanos, keepsOwnNanos, held, ofOwners, expired));
     }
 
     /** Records a loss that may affect all that the node's disk holds now. So call it before the data is gone. */
@@ -130,8 +135,8 @@ public final class Losses {
      * @param holders selects the disks that had a copy
      */
     public @Nullable Excuse excuseForLosing(Predicate<Holdings> holders, int w, long invokedNanos, long answeredNanos) {
-        int lostDisks = lostCopies(holders, invokedNanos, Long.MAX_VALUE);
-        if (lostDisks >= w) {
+        int lostDisks = lostDisks(holders, invokedNanos, Long.MAX_VALUE);
+        if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, Long.MAX_VALUE)) {
             return Excuse.COPIES_LOST;
         }
         return lostDisks + crashesBeforeSync(invokedNanos, answeredNanos) >= w ? Excuse.NOT_YET_SYNCED : null;
@@ -144,7 +149,9 @@ public final class Losses {
     public @Nullable Excuse excuseForLosing(
             Key key, Dot dot, NodeId coordinator, int w, long invokedNanos, long answeredNanos) {
         List<NodeId> discarding = discarding(key, invokedNanos);
-        if (discarding.contains(coordinator) && discarding.size() >= w) {
+        int copies = copiesAtRisk(Holdings.withVersion(key, dot), w, invokedNanos, Long.MAX_VALUE);
+        // After a hint has expired, the coordinator need not be among the nodes that have the version.
+        if ((discarding.contains(coordinator) || copies < w) && discarding.size() >= copies) {
             return Excuse.COPIES_LOST;
         }
         Excuse excuse = excuseForLosing(Holdings.withVersion(key, dot), w, invokedNanos, answeredNanos);
@@ -204,10 +211,10 @@ public final class Losses {
             long answeredNanos,
             long readFromNanos,
             long readNanos) {
-        int lostDisks = lostCopies(holders, invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
+        int lostDisks = lostDisks(holders, invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
         // After a cancelled join, the other copies are outside the ring until they have been handed off.
         boolean isSoleOwnerLost = lostDisks > 0 && disks != null && disks.hadSoleOwnersSince(readFromNanos);
-        if (lostDisks >= w
+        if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, readNanos)
                 || isSoleOwnerLost
                 || rollbacks.hide(holders, invokedNanos, readFromNanos, readNanos, lostDisks > 1)) {
             return Excuse.COPIES_LOST;
@@ -226,12 +233,16 @@ public final class Losses {
     }
 
     /**
-     * An expired hint is passed on to the other owners, which may leave only N - 1 copies. If that many are lost, the
-     * disk of the fallback that once had the last one counts too.
+     * Returns how many lost disks may destroy a write of {@code w} copies. They are fewer if its hint had
+     * expired, and one of the remaining copies was lost between these times, before the absent owner had caught up.
      */
-    private int lostCopies(Predicate<Holdings> holders, long fromNanos, long toNanos) {
-        int held = lostDisks(holders, fromNanos, toNanos);
-        return hasHintExpired && held >= Math.max(2, replicas - 1) ? lostDisks(any -> true, fromNanos, toNanos) : held;
+    int copiesAtRisk(Predicate<Holdings> holders, int w, long fromNanos, long toNanos) {
+        return losses.stream()
+                .filter(loss -> loss.atNanos >= fromNanos && loss.atNanos <= toNanos && holders.test(loss.held))
+                .flatMap(loss -> loss.expired.stream())
+                .filter(hint -> holders.test(hint.missed()))
+                .mapToInt(ExpiredHint::copies)
+                .reduce(w, Math::min);
     }
 
     /** Wiped disks count as one, because each is rebuilt before the next is wiped. */
@@ -274,8 +285,8 @@ public final class Losses {
         return maxUnsyncedNanos == 0 ? 0 : nodesWith(Kind.UNSYNCED_WRITES, invokedNanos, syncedNanos);
     }
 
-    public void recordExpiredHint() {
-        hasHintExpired = true;
+    public void recordExpiredHint(ExpiredHint hint) {
+        expiredHints.add(hint);
     }
 
     /** Records a loss that strong buckets do not promise to survive. */

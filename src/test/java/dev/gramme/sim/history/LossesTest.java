@@ -56,6 +56,44 @@ class LossesTest {
     }
 
     @Test
+    void one_disk_loses_a_write_whose_expired_hint_has_left_no_other_copy() {
+        expire(KEY, CausalContext.EMPTY, 1);
+        lose("n1", KEY, WRITE);
+
+        assertThat(excuseAt(2)).isEqualTo(Excuse.COPIES_LOST);
+        assertThat(losses.excuseForMissing(Holdings.withKey(KEY), 2, 1, 2, 11)).isEqualTo(Excuse.COPIES_LOST);
+    }
+
+    @Test
+    void an_expired_hint_that_leaves_two_copies_excuses_only_the_loss_of_both() {
+        expire(KEY, CausalContext.EMPTY, 2);
+        lose("n1", KEY, WRITE);
+        assertThat(excuseAt(2)).isNull();
+
+        lose("n2", KEY, WRITE);
+        assertThat(excuseAt(3)).isEqualTo(Excuse.COPIES_LOST);
+    }
+
+    @Test
+    void a_hint_excuses_nothing_if_it_has_another_key_or_a_known_write_or_expires_after_the_loss() {
+        expire(Key.of("b", "other"), CausalContext.EMPTY, 1);
+        expire(KEY, CausalContext.of(WRITE), 1);
+        lose("n1", KEY, WRITE);
+        expire(KEY, CausalContext.EMPTY, 1);
+
+        assertThat(excuseAt(2)).isNull();
+    }
+
+    @Test
+    void an_expired_hint_excuses_nothing_once_its_owner_has_caught_up() {
+        losses.inspectDisksWith(new OtherOwner(true));
+        expire(KEY, CausalContext.EMPTY, 1);
+        lose("n1", KEY, WRITE);
+
+        assertThat(excuseAt(2)).isNull();
+    }
+
+    @Test
     void a_rollback_loses_votes_only_for_its_keys_and_once_the_disk_is_trusted() {
         losses.rollbacks().add(FIRST, HELD, 1, 10);
         assertThat(losses.excuseForStrongKey(KEY)).isNull();
@@ -108,6 +146,10 @@ class LossesTest {
 
     private @Nullable Excuse excuseForVersion() {
         return losses.excuseForLosing(KEY, WRITE, FIRST, 1, 1, 2);
+    }
+
+    private void expire(Key key, CausalContext known, int copies) {
+        losses.recordExpiredHint(new ExpiredHint(key, CausalContext.of(WRITE), known, copies));
     }
 
     private void lose(String node, Key key, Dot held) {
