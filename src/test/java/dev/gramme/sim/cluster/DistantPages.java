@@ -1,6 +1,7 @@
 package dev.gramme.sim.cluster;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.FileRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.engine.Timeline;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the time that {@link Feature#SMALL_PAGES} adds to transfers between sites, and extends timeouts by it. A
- * partition that would fit into one page then takes a round trip for every few keys, from each of its sources.
+ * partition that would fit into one page then takes a round trip for every few keys, from each of its sources. Batches
+ * of hints are as small, so each hint counts as a page.
  *
  * <p>Only the first request for a page counts, and overlapping round trips count once. So a transfer that is stuck, or
  * keeps starting again, gains no time.
@@ -22,7 +24,7 @@ public final class DistantPages {
     /** Ends a run even if there are always new pages. */
     private static final long MAX_EXTENSION_NANOS = 900 * Timeline.SECOND;
 
-    private record Page(NodeId receiver, NodeId source, List<Object> position) {}
+    private record Page(NodeId from, NodeId to, List<Object> position) {}
 
     private final SimCluster cluster;
     private final Set<Page> requested = new HashSet<>();
@@ -34,11 +36,11 @@ public final class DistantPages {
     }
 
     void sent(NodeId from, NodeId to, Message message) {
-        List<Object> position = positionOf(message);
-        if (position == null
-                || !cluster.scenario().has(Feature.SMALL_PAGES)
-                || cluster.sites().areTogether(from, to)
-                || !requested.add(new Page(from, to, position))) {
+        if (!cluster.scenario().has(Feature.SMALL_PAGES) || cluster.sites().areTogether(from, to)) {
+            return;
+        }
+        List<Object> position = positionOf(from, to, message);
+        if (position == null || !requested.add(new Page(from, to, position))) {
             return;
         }
         long nowNanos = cluster.timeline().nowNanos();
@@ -47,8 +49,8 @@ public final class DistantPages {
         countedUntilNanos = answerNanos;
     }
 
-    /** Returns what identifies the requested page; null unless the message continues a transfer. */
-    private static @Nullable List<Object> positionOf(Message message) {
+    /** Returns what identifies the requested page; null unless the message continues a transfer or carries a hint. */
+    private @Nullable List<Object> positionOf(NodeId from, NodeId to, Message message) {
         if (message instanceof Message.PullPartition pull && pull.after() != null) {
             return List.of(pull.proposal(), pull.partition(), pull.after());
         }
@@ -57,6 +59,10 @@ public final class DistantPages {
         }
         if (message instanceof FileRequest file && file.transferId() != FileRequest.NEW_TRANSFER) {
             return List.of(file.ring(), file.partition(), file.position());
+        }
+        if (message instanceof Message.ReplicaPut put
+                && cluster.node(from).disk().visible().hintsOf(put.key()).containsKey(to)) {
+            return List.of(put.key(), StateDigest.of(put.state()));
         }
         return null;
     }

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
@@ -43,6 +46,34 @@ class DistantPagesTest {
                 .isEqualTo(TIMEOUT);
         assertThat(roundTripsUntilTimeout("two sites", /* isNear= */ false, page -> List.of("k" + page)))
                 .isEqualTo(TIMEOUT);
+    }
+
+    @Test
+    void a_hint_for_another_site_adds_one_round_trip_and_other_writes_add_none() {
+        SimCluster cluster = new SimCluster(Scenario.named(SMALL), 1, Tampering.NONE, new Trace(null));
+        SimNode holder = cluster.nodes().getFirst();
+        NodeId owner = cluster.nodes().stream()
+                .map(SimNode::id)
+                .filter(node -> !cluster.sites().areTogether(holder.id(), node))
+                .findFirst()
+                .orElseThrow();
+        Key hinted = Key.of("carts", "hinted");
+        Mutation hint = new Mutation.SetHint(cluster.partitionOf(hinted), hinted, owner, VersionSet.EMPTY);
+        holder.disk().append(List.of(hint), () -> {}, () -> {});
+        long roundTripNanos = cluster.sites().roundTripMillis() * Timeline.MILLI;
+        BooleanSupplier hasTime = cluster.distantPages().timeout(TIMEOUT * roundTripNanos);
+
+        int roundTrips = 0;
+        for (; hasTime.getAsBoolean(); roundTrips++) {
+            for (Key key : List.of(hinted, Key.of("carts", "k" + roundTrips))) {
+                Message put =
+                        new Message.ReplicaPut(roundTrips, key, VersionSet.EMPTY, /* hintFor= */ null, PurgeFence.NONE);
+                cluster.distantPages().sent(holder.id(), owner, put);
+            }
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + roundTripNanos);
+        }
+
+        assertThat(roundTrips).isEqualTo(TIMEOUT + 1);
     }
 
     private static int roundTripsUntilTimeout(String scenario, boolean isNear, IntFunction<List<String>> keys) {
