@@ -8,7 +8,6 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
-import dev.gramme.protocol.controlplane.admin.KeyComparison;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.QuorumLimit;
@@ -85,29 +84,14 @@ final class LocalBuckets implements Buckets {
                     if (answer.error().equals(Now.NOT_CONFIRMED)) {
                         throw new NotReadyException(answer.error());
                     }
+                    if (answer.error().equals(ControlEffect.BucketSet.UNSAVED)) {
+                        throw new UnsavedChangeException("this node could not write a change of the bucket "
+                                + properties.bucket() + " to its disk, and no other member has confirmed it");
+                    }
                     if (!answer.error().isEmpty()) {
                         throw new IllegalArgumentException(answer.error());
                     }
                     return answer.properties();
-                })
-                .call(() -> environment.hasUnsavedBuckets()
-                        ? confirmByAnotherMember(properties.bucket())
-                        : Uni.createFrom().voidItem());
-    }
-
-    /**
-     * The disk has refused a change. The node keeps using it, because it may be meant to make room, but a restart would
-     * undo it unless another member has it. The comparison of access keys covers the buckets' properties too.
-     */
-    private Uni<KeyComparison> confirmByAnotherMember(String bucket) {
-        return LoopRequest.<KeyComparison>ask(done -> control.compareAccessKeys(/* toAll= */ true, done))
-                .invoke(compared -> {
-                    if (view().topology().settled().members().keySet().stream()
-                            .allMatch(member -> member.equals(settings.self())
-                                    || compared.others().contains(member))) {
-                        throw new UnsavedChangeException("this node could not write a change of the bucket " + bucket
-                                + " to its disk, and no other member has confirmed it");
-                    }
                 });
     }
 

@@ -1,7 +1,6 @@
 package dev.gramme.runtime;
 
 import dev.gramme.model.access.AccessKeyTable;
-import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
@@ -80,6 +79,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
 
     private volatile ClusterView view;
     private volatile Catalogue buckets = Catalogue.EMPTY;
+    private volatile long bucketsVersion;
     private volatile @Nullable AccessKeyTable accessKeys;
 
     /** The latest access keys, if the disk has refused them. Only the tasks of {@link #afterWrites} change this. */
@@ -228,18 +228,17 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     }
 
     @Override
-    public void publishBuckets(Catalogue published, List<BucketProperties> changed) {
-        buckets = published;
-        persistedBuckets.changed(published, changed);
+    public void publishBuckets(ControlEffect.PublishBuckets published) {
+        buckets = published.buckets();
+        persistedBuckets.changed(published.buckets(), published.changed());
+        bucketsVersion = published.version();
         afterWrites(this::saveBuckets);
-        connections().loops().executeOnAll(new DataEvent.BucketsChanged(published));
-    }
-
-    boolean hasUnsavedBuckets() {
-        return persistedBuckets.isBehind();
+        connections().loops().executeOnAll(new DataEvent.BucketsChanged(published.buckets()));
     }
 
     private void saveBuckets() {
+        // Read before the write, which may then include later changes, but never lacks one of this version.
+        long version = bucketsVersion;
         boolean isRetry = persistedBuckets.isBehind();
         try {
             persistedBuckets.save();
@@ -250,6 +249,7 @@ final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
                 LOG.warnf(e, "the bucket properties could not be written to the disk; the node keeps trying");
             }
         }
+        notifyControl(new ControlEvent.BucketsSaved(version, !persistedBuckets.isBehind()));
     }
 
     @Override

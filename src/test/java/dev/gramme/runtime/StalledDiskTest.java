@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
@@ -20,12 +21,16 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlPlane;
+import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.protocol.strong.StrongKeyMachine;
+import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -76,11 +81,13 @@ class StalledDiskTest {
         ServerSettings settings = settings();
         try (NodeStorage storage = NodeStorage.open(settings.storage());
                 NodeEnvironment environment = environment(settings, storage)) {
-            environment.connect(new DataLoops(List.of(), 1), null, null, null, null);
+            ControlPlane plane = new ControlPlane(
+                    settings.controlSettings(), new TreeMap<>(), StoredAccessKeys.NONE, SavedDiskEpochs.NONE, null);
+            environment.connect(new DataLoops(List.of(), 1), new ControlLoop(plane, environment), null, null, null);
             BucketProperties bucket = BucketProperties.defaults("b", 3).at(1);
             synchronized (AtomicFile.class) { // As if another write waited for the disk.
-                CompletableFuture.runAsync(
-                                () -> environment.publishBuckets(Catalogue.EMPTY.with(bucket), List.of(bucket)))
+                CompletableFuture.runAsync(() -> environment.publishBuckets(
+                                new ControlEffect.PublishBuckets(1, Catalogue.EMPTY.with(bucket), List.of(bucket))))
                         .orTimeout(5, TimeUnit.SECONDS)
                         .join();
             }

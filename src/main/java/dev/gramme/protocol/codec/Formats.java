@@ -243,5 +243,8 @@ public final class Formats {
     /** Contexts and PUTs that say which part of a document's read had not expired. */
     public static final int EXPIRED_READS = 19;
 
+    /** Answers to pings that say that the sender's disk lacks some of its bucket properties. */
+    public static final int UNSAVED_BUCKETS = 19;
+
     private Formats() {}
 }

@@ -119,12 +119,18 @@ public final class GossipCodec {
         return new Message.Ping(in.varint("sequence"), read(in));
     }
 
-    static void writeAck(ByteWriter out, Message.Ack m) {
+    static void writeAck(ByteWriter out, int format, Message.Ack m) {
         write(out.varint(m.sequence()), m.gossip());
+        if (format >= Formats.UNSAVED_BUCKETS) {
+            out.flag(m.hasUnsavedBuckets());
+        }
     }
 
-    static Message.Ack readAck(ByteReader in) {
-        return new Message.Ack(in.varint("sequence"), read(in));
+    static Message.Ack readAck(ByteReader in, int format) {
+        return new Message.Ack(
+                in.varint("sequence"),
+                read(in),
+                format >= Formats.UNSAVED_BUCKETS && in.flag("whether buckets are unsaved"));
     }
 
     static void writeNack(ByteWriter out, Message.Nack m) {

@@ -132,7 +132,9 @@ final class MessageTypes {
 
         // Membership and metadata
         row(13, Message.Ping.class, Formats.FIRST, MEMBERS).codec(GossipCodec::writePing, GossipCodec::readPing),
-        row(14, Message.Ack.class, Formats.FIRST, MEMBERS).codec(GossipCodec::writeAck, GossipCodec::readAck),
+        row(14, Message.Ack.class, Formats.FIRST, MEMBERS)
+                .codec(GossipCodec::writeAck, GossipCodec::readAck)
+                .withLaterFormats(m -> m.hasUnsavedBuckets() ? Formats.UNSAVED_BUCKETS : Formats.FIRST),
         row(15, Message.PingRequest.class, Formats.FIRST, MEMBERS)
                 .codec(GossipCodec::writePingRequest, GossipCodec::readPingRequest),
         row(16, Message.Nack.class, Formats.FIRST, MEMBERS).codec(GossipCodec::writeNack, GossipCodec::readNack),

@@ -40,6 +40,7 @@ import java.util.function.UnaryOperator;
  *   <li>That an owner has lost data. To an older member it is only incomplete, or unavailable.
  *   <li>The request to return a changed document. The node that asks then reads it afterwards.
  *   <li>That the client of a PUT has read an expired document. The receiver then compares the PUT with that document.
+ *   <li>That a member has not saved its bucket properties. Older versions never wait for another member's disk.
  * </ul>
  *
  * <p>The result claims less than the original, and nothing wrong: a node that does not know that a version was replaced
@@ -137,6 +138,9 @@ public final class FormatDowngrade {
                 && sync.accessKeys() != null
                 && understands < AccessKeyCodec.formatOf(sync.accessKeys())) {
             return sync.withAccessKeys(understands < Formats.ACCESS_KEYS ? null : withoutNewerKeys(sync.accessKeys()));
+        }
+        if (understands < Formats.UNSAVED_BUCKETS && message instanceof Message.Ack ack) {
+            return new Message.Ack(ack.sequence(), ack.gossip());
         }
         if (understands < Formats.EXPIRED_READS
                 && message instanceof Message.CoordinatePut put

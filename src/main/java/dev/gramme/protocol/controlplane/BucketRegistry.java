@@ -50,6 +50,7 @@ final class BucketRegistry {
     private final HybridLogicalClock clock = new HybridLogicalClock();
     private final CatalogueReplica table = new CatalogueReplica();
     private final OlderCatalogue older = new OlderCatalogue(table);
+    private final BucketAcknowledgements acknowledgements = new BucketAcknowledgements();
 
     /** The changes that other members are yet to be told of. */
     private final List<BucketProperties> changes = new ArrayList<>();
@@ -74,6 +75,10 @@ final class BucketRegistry {
         return older;
     }
 
+    BucketAcknowledgements acknowledgements() {
+        return acknowledgements;
+    }
+
     /** Returns the changes since the last call. */
     Message.CataloguePage takeChanges() {
         Message.CataloguePage taken = new Message.CataloguePage(List.copyOf(changes));
@@ -85,7 +90,7 @@ final class BucketRegistry {
         expiryCheckNanos = now.nanos();
         observe(table.catalogue().values(), now);
         if (!table.catalogue().isEmpty()) {
-            effects.add(new ControlEffect.PublishBuckets(table.catalogue(), List.of()));
+            effects.add(new ControlEffect.PublishBuckets(/* version= */ 0, table.catalogue(), List.of()));
         }
     }
 
@@ -104,8 +109,10 @@ final class BucketRegistry {
         ControlEffect.BucketSet answer = prepare(set, /* after= */ 0, members, possiblyOlder, now);
         if (answer.error().isEmpty()) {
             changes.addAll(publish(List.of(answer.properties()), effects));
+            acknowledgements.acknowledge(answer, effects);
+        } else {
+            effects.add(answer);
         }
-        effects.add(answer);
     }
 
     /**
@@ -348,7 +355,7 @@ final class BucketRegistry {
         List<BucketProperties> changed = table.merge(buckets);
         if (!changed.isEmpty()) {
             older.invalidate();
-            effects.add(new ControlEffect.PublishBuckets(table.catalogue(), changed));
+            effects.add(new ControlEffect.PublishBuckets(acknowledgements.nextVersion(), table.catalogue(), changed));
         }
         return changed;
     }

@@ -34,11 +34,12 @@ public sealed interface ControlEffect extends Effect {
     record PublishView(ClusterView view) implements ControlEffect {}
 
     /**
-     * Store the bucket properties for the next start, and give them to every plane of this node.
+     * Store the bucket properties for the next start, and give them to every plane of this node. {@link
+     * ControlEvent.BucketsSaved} answers.
      *
      * @param changed the buckets that are not stored in this form yet
      */
-    record PublishBuckets(Catalogue buckets, List<BucketProperties> changed) implements ControlEffect {}
+    record PublishBuckets(long version, Catalogue buckets, List<BucketProperties> changed) implements ControlEffect {}
 
     /**
      * Store the access keys for the next start, and check requests by them from now on. {@link
@@ -47,9 +48,13 @@ public sealed interface ControlEffect extends Effect {
     record PublishAccessKeys(AccessKeyTable accessKeys) implements ControlEffect {}
 
     /**
-     * Answers {@link ControlEvent.SetBucket} and the like. {@code error} is empty unless the properties were refused.
+     * Answers {@link ControlEvent.SetBucket} and the like. {@code error} is empty unless the properties were refused
+     * or are {@link #UNSAVED}.
      */
-    record BucketSet(long request, BucketProperties properties, String error) implements ControlEffect {}
+    record BucketSet(long request, BucketProperties properties, String error) implements ControlEffect {
+        /** The node uses the change, but no disk is known to have it, so a restart may undo it. */
+        public static final String UNSAVED = "no disk is known to have the change";
+    }
 
     /**
      * Send to the node at {@code address} (host:port of a bridge), a seed whose id is not known. The message may be

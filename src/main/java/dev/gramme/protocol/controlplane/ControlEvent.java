@@ -28,7 +28,7 @@ public sealed interface ControlEvent extends Event {
 
     /**
      * Set the named properties of a bucket, and allow records if {@code properties} does. The time in them is ignored.
-     * {@link ControlEffect.BucketSet} answers.
+     * {@link ControlEffect.BucketSet} answers once a disk has the change.
      */
     record SetBucket(long request, BucketProperties properties, Set<BucketProperty<?>> named) implements ControlEvent {
         /** Sets all properties. */
@@ -48,6 +48,12 @@ public sealed interface ControlEvent extends Event {
      * ControlEffect.BucketSet} answers.
      */
     record LearnBuckets(long request, List<BucketProperties> buckets) implements ControlEvent {}
+
+    /**
+     * The write of the {@link ControlEffect.PublishBuckets} with this {@code version} has ended. If the disk has refused
+     * it, this follows again after each retry.
+     */
+    record BucketsSaved(long version, boolean isSaved) implements ControlEvent {}
 
     /** All partitions have the entries of this index. */
     record IndexBuilt(String bucket, Index index) implements ControlEvent {}

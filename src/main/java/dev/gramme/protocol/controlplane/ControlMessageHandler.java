@@ -170,7 +170,9 @@ final class ControlMessageHandler implements MembershipEffects {
 
     /** When the next {@link #tick} is due. */
     long dueNanos() {
-        return Math.min(keyAgreement.dueNanos(), Math.min(swim.dueNanos(), discovery.dueNanos()));
+        long ofRequests =
+                Math.min(keyAgreement.dueNanos(), buckets.acknowledgements().dueNanos());
+        return Math.min(ofRequests, Math.min(swim.dueNanos(), discovery.dueNanos()));
     }
 
     void tick() {
@@ -208,7 +210,7 @@ final class ControlMessageHandler implements MembershipEffects {
                 tables.compare(from, gossip, now.nanos());
                 noteRing(from, gossip);
                 if (message instanceof Message.Ack ack) {
-                    tables.answered(from, ack.sequence(), gossip);
+                    tables.answered(from, ack);
                 }
             }
         }
@@ -384,9 +386,13 @@ final class ControlMessageHandler implements MembershipEffects {
 
     @Override
     public void send(NodeId to, Message message) {
-        Message sent = message instanceof Message.Sync sync
-                ? sync.withIdentityReport(admission.identityReportFor(swim.descriptor(to)))
-                : message;
+        Message sent = message;
+        if (message instanceof Message.Sync sync) {
+            sent = sync.withIdentityReport(admission.identityReportFor(swim.descriptor(to)));
+        } else if (message instanceof Message.Ack ack
+                && !buckets.acknowledgements().isSaved()) {
+            sent = new Message.Ack(ack.sequence(), ack.gossip(), /* hasUnsavedBuckets= */ true);
+        }
         effects.add(new ControlEffect.Send(to, sent));
     }
 

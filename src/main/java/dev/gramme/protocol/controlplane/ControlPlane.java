@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -215,6 +216,7 @@ public final class ControlPlane {
                 effects.add(new ControlEffect.BucketSet(
                         agreed.request(), agreed.buckets().getFirst(), ""));
             }
+            case ControlEvent.BucketsSaved write -> buckets.acknowledgements().writeEnded(write, now.nanos(), effects);
             case ControlEvent.IndexBuilt built -> buckets.built(built, effects);
             case ControlEvent.CheckIndexes ignored -> buckets.requestIndexChecks(now, effects);
             case ControlEvent.ChangeAccessKeys asked -> {
@@ -405,6 +407,8 @@ public final class ControlPlane {
         effects.addAll(ring.effects());
         messages.tables().push(now.nanos());
         effects.addAll(compareAccessKeys(messages, now));
+        SortedSet<NodeId> members = ring.topology().settled().memberIds();
+        buckets.acknowledgements().advance(settings.self(), members, messages.swim()::ping, now.nanos(), effects);
         effects.addAll(messages.effects());
         publishOpenAccess(messages, now, effects);
         effects.addAll(clusterJoin.effects());

@@ -255,10 +255,16 @@ final class MetadataSync {
         return !hasMatchedBuckets && confirmedNanos != null && nowNanos - confirmedNanos < MAX_FETCH_NANOS;
     }
 
-    /** A member has answered a ping. If it has the same keys, that counts towards {@link KeyAgreement}'s majority. */
-    void answered(NodeId from, long sequence, Gossip gossip) {
-        if (noteIfSameBucketsAndKeys(from, gossip)) {
-            keyAgreement.answered(from, sequence);
+    /**
+     * A member has answered a ping. If it has the same buckets and keys, that counts towards {@link KeyAgreement}'s
+     * majority, and may confirm a change to {@link BucketAcknowledgements}.
+     */
+    void answered(NodeId from, Message.Ack ack) {
+        if (noteIfSameBucketsAndKeys(from, ack.gossip())) {
+            keyAgreement.answered(from, ack.sequence());
+            if (!ack.hasUnsavedBuckets()) {
+                buckets.acknowledgements().confirmedBy(from);
+            }
         }
     }
 

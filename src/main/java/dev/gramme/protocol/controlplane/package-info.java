@@ -5,7 +5,8 @@
  *
  * <p>For example, a client sets a bucket's R at n1. {@link BucketRegistry} applies the change and publishes the new
  * catalogue to n1's data planes, and {@link MetadataSync} pushes it to n2 and n3. If the message to n3 is lost, the
- * next ping between n3 and another member carries a digest that differs from the receiver's, and the two sync.
+ * next ping between n3 and another member carries a digest that differs from the receiver's, and the two sync. The
+ * client gets its answer once a disk has the change ({@link BucketAcknowledgements}).
  *
  * <ul>
  *   <li>{@code transition}: how all members agree on a new ring without a leader.

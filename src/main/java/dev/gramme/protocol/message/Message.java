@@ -491,8 +491,14 @@ public sealed interface Message
     /**
      * Answers a {@link Ping}. If it comes from another node than the target, it answers a {@link PingRequest}: the
      * target has answered that node.
+     *
+     * @param hasUnsavedBuckets whether the sender's disk lacks some of the bucket properties that its digest covers
      */
-    record Ack(long sequence, Gossip gossip) implements WithGossip {}
+    record Ack(long sequence, Gossip gossip, boolean hasUnsavedBuckets) implements WithGossip {
+        public Ack(long sequence, Gossip gossip) {
+            this(sequence, gossip, /* hasUnsavedBuckets= */ false);
+        }
+    }
 
     /** Asks a member to ping {@code target}, which the sender does not reach. */
     record PingRequest(long sequence, NodeId target, Gossip gossip) implements WithGossip {}

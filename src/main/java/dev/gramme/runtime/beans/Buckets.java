@@ -46,7 +46,7 @@ public interface Buckets extends NodeClock {
     /**
      * Sets the named properties of a bucket that holds no table; the other nodes learn of them soon after. Fails with
      * {@link IllegalArgumentException} if the properties are not valid, and with {@link UnsavedChangeException} if they
-     * are in use, but the disk has refused them and no other member has them.
+     * are in use, but the disk has refused them and no other member has saved them.
      */
     Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named);
 

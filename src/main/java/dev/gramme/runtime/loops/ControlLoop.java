@@ -354,8 +354,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
                 // The regular snapshots would miss a member that is suspected only briefly.
                 environment.updateMembers(plane.snapshot(NodeClock.machine()));
             }
-            case ControlEffect.PublishBuckets buckets ->
-                environment.publishBuckets(buckets.buckets(), buckets.changed());
+            case ControlEffect.PublishBuckets buckets -> environment.publishBuckets(buckets);
             case ControlEffect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
             case ControlEffect.PersistTopology keep -> environment.persistTopology(keep);
             case ControlEffect.SaveEpochs write -> environment.saveEpochs(write);

@@ -1,7 +1,6 @@
 package dev.gramme.runtime.loops;
 
 import dev.gramme.model.access.AccessKeyTable;
-import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.Now;
@@ -59,7 +58,7 @@ public interface LoopEnvironment {
     /** Runs {@code task} once the topology, buckets and access keys published so far have been written to the disk. */
     void afterWrites(Runnable task);
 
-    void publishBuckets(Catalogue published, List<BucketProperties> changed);
+    void publishBuckets(ControlEffect.PublishBuckets published);
 
     /** Checks requests by these keys from now on, and writes them to the disk. */
     void publishAccessKeys(AccessKeyTable published);

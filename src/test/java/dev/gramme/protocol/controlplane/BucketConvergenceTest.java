@@ -288,7 +288,9 @@ class BucketConvergenceTest {
                 format -> new TreeSet<>(known.keySet()),
                 new Now(0, 1_000),
                 effects);
-        return ((ControlEffect.BucketSet) effects.getLast()).error().isEmpty();
+        // An accepted change is answered only after its write.
+        return !(effects.getLast() instanceof ControlEffect.BucketSet answer)
+                || answer.error().isEmpty();
     }
 
     static MemberDescriptor member(int format) {
@@ -320,7 +322,7 @@ class BucketConvergenceTest {
         BucketRegistry registry = new BucketRegistry(() -> 3, table);
         List<ControlEffect> effects = new ArrayList<>();
         registry.start(new Now(0, 0), effects);
-        assertEquals(List.of(new ControlEffect.PublishBuckets(Catalogue.of(table), List.of())), effects);
+        assertEquals(List.of(new ControlEffect.PublishBuckets(0, Catalogue.of(table), List.of())), effects);
         effects.clear();
         registry.merge(
                 new Message.CataloguePage(List.of(
@@ -359,7 +361,7 @@ class BucketConvergenceTest {
     }
 
     private static ControlEffect.BucketSet answer(Process process, BucketProperties asked) {
-        return process.handle(new ControlEvent.SetBucket(9, asked)).stream()
+        return process.setAndSave(new ControlEvent.SetBucket(9, asked)).stream()
                 .filter(ControlEffect.BucketSet.class::isInstance)
                 .map(ControlEffect.BucketSet.class::cast)
                 .findFirst()

@@ -133,6 +133,17 @@ public final class ControlCluster {
             return done;
         }
 
+        /** Returns the effects of a change and of its write, which takes no time. */
+        List<ControlEffect> setAndSave(ControlEvent.SetBucket set) {
+            List<ControlEffect> done = new ArrayList<>(handle(set));
+            for (ControlEffect effect : List.copyOf(done)) {
+                if (effect instanceof ControlEffect.PublishBuckets write) {
+                    done.addAll(handle(new ControlEvent.BucketsSaved(write.version(), /* isSaved= */ true)));
+                }
+            }
+            return done;
+        }
+
         /** The last answer to an operator; null if there was none. */
         @Nullable
         public ClusterCommandOutcome answer() {
@@ -356,7 +367,13 @@ public final class ControlCluster {
                 process.stops.add(stop.reason());
                 process.dead = true;
             }
-            case ControlEffect.PublishBuckets buckets -> process.published = buckets.buckets();
+            case ControlEffect.PublishBuckets buckets -> {
+                process.published = buckets.buckets();
+                network.add(new Delivery(
+                        millis + DISK_MILLIS,
+                        process,
+                        new ControlEvent.BucketsSaved(buckets.version(), !process.isDiskFull)));
+            }
             case ControlEffect.PublishAccessKeys keys -> {
                 process.accessKeys = keys.accessKeys();
                 network.add(new Delivery(

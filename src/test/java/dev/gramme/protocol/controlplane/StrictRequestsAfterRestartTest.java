@@ -203,7 +203,7 @@ class StrictRequestsAfterRestartTest {
         restart(cluster, 2, kept.get(1));
         cluster.run(3_000);
 
-        first.handle(new ControlEvent.SetBucket(
+        first.setAndSave(new ControlEvent.SetBucket(
                 1, BucketProperties.builder("b").policy(ConflictPolicy.STRONG).build()));
         assertEquals(
                 hasEpoch,
@@ -229,7 +229,7 @@ class StrictRequestsAfterRestartTest {
         restart(cluster, 2, kept.get(1));
         cluster.run(3_000);
 
-        first.handle(new ControlEvent.SetBucket(
+        first.setAndSave(new ControlEvent.SetBucket(
                 1, BucketProperties.builder("b").policy(ConflictPolicy.STRONG).build()));
 
         assertEquals(Formats.DISK_EPOCHS, first.plane.view().newestFormatOfAll());

@@ -7,36 +7,53 @@ import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.controlplane.ControlEffect;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.cluster.NodeProcess;
+import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All nodes end with the same catalogue. Each property of a bucket has the value of the last acknowledged request that
- * named it, or of a later one that a node has applied. A table has all its acknowledged changes until somebody deletes
- * it, and is gone once that is acknowledged. Nodes send each other only a small part of the catalogue for each change.
+ * All nodes end with the same catalogue. A property of a bucket is on a disk when it is acknowledged, and ends with the
+ * value of that request or of a later one that named it. A table has all its acknowledged changes until somebody
+ * deletes it, and is gone once that is acknowledged. Nodes send each other only a small part of the catalogue for each
+ * change.
  */
 public final class CatalogueKeepsChanges {
-    /** @param isUnwritten whether the node's disk had no byte left, so that it may act but is not acknowledged */
-    private record Setting(
-            NodeId node,
-            BucketProperties asked,
-            BucketProperty<?> named,
-            long time,
-            long atNanos,
-            boolean isUnwritten) {}
+    private record Request(NodeProcess process, long number) {}
 
-    private record Applied(String bucket, BucketProperty<?> named, Object value, long time) {}
+    private record Asked(BucketProperties properties, BucketProperty<?> named, long atNanos) {}
 
-    private final List<Applied> applied = new ArrayList<>();
+    private record Setting(BucketProperties asked, BucketProperty<?> named, long time) {}
+
+    /**
+     * @param keeper the node that was asked, or else the member that has confirmed the setting to it
+     * @param sinceNanos the earliest time from which the keeper must keep it
+     * @param isUnchecked whether an older version kept the node from learning that the keeper had not saved it
+     */
+    private record Acknowledged(
+            Setting setting, NodeId keeper, long sinceNanos, boolean wasOnDisk, boolean isUnchecked) {}
+
+    private final Map<Request, Asked> unanswered = new HashMap<>();
+
+    /** All that have taken effect, whether or not they were acknowledged. */
     private final List<Setting> settings = new ArrayList<>();
+
+    private final List<Acknowledged> acknowledged = new ArrayList<>();
     private final List<TableAgreement.Agreed> tableChanges = new ArrayList<>();
 
     /** The definitions of the tables that a client has tried to delete. */
@@ -58,19 +75,44 @@ public final class CatalogueKeepsChanges {
         sentBuckets += table.buckets().size();
     }
 
-    /** A node gossips a change while it writes it, so the change may last even if the node stops before it answers. */
-    public void applied(BucketProperties asked, BucketProperty<?> named, long time) {
-        applied.add(new Applied(asked.bucket(), named, valueOf(named, asked), time));
+    public void asked(
+            NodeProcess process, long request, BucketProperties asked, BucketProperty<?> named, long atNanos) {
+        unanswered.put(new Request(process, request), new Asked(asked, named, atNanos));
     }
 
-    public void set(
-            NodeId node,
-            BucketProperties asked,
-            BucketProperty<?> named,
-            long time,
-            long atNanos,
-            boolean isUnwritten) {
-        settings.add(new Setting(node, asked, named, time, atNanos, isUnwritten));
+    /** A control plane has handled an event, and its effects were carried out. */
+    public void handled(SimCluster cluster, NodeProcess process, Event event, List<Effect> effects) {
+        if (event instanceof ControlEvent.SetBucket set
+                && unanswered.get(new Request(process, set.request())) instanceof Asked asked
+                && cluster.node(process.node()).buckets().get(set.properties().bucket())
+                        instanceof BucketProperties used
+                && valueOf(asked.named(), used).equals(valueOf(asked.named(), asked.properties()))) {
+            settings.add(new Setting(asked.properties(), asked.named(), used.timeOf(asked.named())));
+        }
+        for (Effect effect : effects) {
+            if (effect instanceof ControlEffect.BucketSet answer
+                    && unanswered.remove(new Request(process, answer.request())) instanceof Asked asked
+                    && answer.error().isEmpty()) {
+                NodeId keeper = event instanceof ControlEvent.Received received ? received.from() : process.node();
+                acknowledged(cluster, process.node(), keeper, asked, answer.properties());
+            }
+        }
+    }
+
+    private void acknowledged(SimCluster cluster, NodeId node, NodeId keeper, Asked asked, BucketProperties result) {
+        Setting setting = new Setting(asked.properties(), asked.named(), result.timeOf(asked.named()));
+        boolean isOnDisk =
+                cluster.node(keeper).catalogueFile().durable().get(result.bucket()) instanceof BucketProperties saved
+                        && saved.timeOf(setting.named()) >= setting.time();
+        boolean isConfirmed = !keeper.equals(node);
+        int format = Math.min(
+                cluster.olderVersions().formatOf(node), cluster.olderVersions().formatOf(keeper));
+        acknowledged.add(new Acknowledged(
+                setting,
+                keeper,
+                isConfirmed ? asked.atNanos() : cluster.timeline().nowNanos(),
+                isOnDisk,
+                isConfirmed && !isOnDisk && format < Formats.UNSAVED_BUCKETS));
     }
 
     public void mayDelete(BucketProperties table) {
@@ -92,13 +134,14 @@ public final class CatalogueKeepsChanges {
         if (sentBuckets > messages * bucketsBefore / 10) {
             findings.add(messages + " messages have carried " + sentBuckets + " buckets");
         }
-        for (Setting setting : settings) {
-            if (setting.isUnwritten()) {
-                continue;
-            }
-            // A property is acknowledged by the one node that was asked.
-            Excuse excuse = history.losses().excuseForDisk(setting.node(), setting.atNanos());
-            judge(violation(setting, all), excuse, history).ifPresent(findings::add);
+        for (Acknowledged change : acknowledged) {
+            Excuse excuse = change.isUnchecked()
+                    ? Excuse.OLDER_MEMBER
+                    : history.losses().excuseForDisk(change.keeper(), change.sinceNanos());
+            Optional<String> violation = change.wasOnDisk()
+                    ? violation(change.setting(), all)
+                    : Optional.of(change.setting() + " was acknowledged before " + change.keeper() + " had saved it");
+            judge(violation, excuse, history).ifPresent(findings::add);
         }
         for (TableAgreement.Agreed change : tableChanges) {
             String bucket = Objects.requireNonNull(change.after()).bucket();
@@ -117,10 +160,10 @@ public final class CatalogueKeepsChanges {
         Object found = valueOf(
                 setting.named(),
                 all.getOrDefault(bucket, BucketProperties.builder(bucket).build()));
-        if (applied.stream()
-                .filter(other -> other.bucket().equals(bucket) && other.named() == setting.named())
-                .noneMatch(
-                        other -> other.time() >= setting.time() && other.value().equals(found))) {
+        if (settings.stream()
+                .filter(other -> other.asked().bucket().equals(bucket) && other.named() == setting.named())
+                .noneMatch(other -> other.time() >= setting.time()
+                        && valueOf(other.named(), other.asked()).equals(found))) {
             return Optional.of(setting + " is undone: the bucket has " + found);
         }
         return Optional.empty();

@@ -10,7 +10,6 @@ import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.TableAgreement;
-import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.cluster.NodeProcess;
@@ -112,26 +111,13 @@ public final class CatalogueClient {
                                 : known.quorum())
                 .build()
                 .with(named.equals(BucketProperty.INDEXES) ? Indexes.of(indexes) : known.indexes());
-        send(process, asked, named);
-    }
-
-    private void send(NodeProcess process, BucketProperties asked, BucketProperty<?> named) {
-        Consumer<ControlEffect.BucketSet> decided = decision -> {
-            if (decision.error().isEmpty()) {
-                checker.applied(asked, named, decision.properties().timeOf(named));
-            }
-        };
-        process.changeBuckets(request -> new ControlEvent.SetBucket(request, asked, Set.of(named)), decided, answer -> {
-            if (answer.error().isEmpty()) {
-                checker.set(
-                        process.node(),
-                        asked,
-                        named,
-                        answer.properties().timeOf(named),
-                        cluster.timeline().nowNanos(),
-                        cluster.node(process.node()).catalogueFile().wasRefused());
-            }
-        });
+        process.changeBuckets(
+                request -> {
+                    checker.asked(
+                            process, request, asked, named, cluster.timeline().nowNanos());
+                    return new ControlEvent.SetBucket(request, asked, Set.of(named));
+                },
+                answer -> {});
     }
 
     private void changeTable(NodeProcess process, String table) {

@@ -73,14 +73,15 @@ final class EffectRunner {
             case ControlEffect.Observed observed -> cluster.count(observed.metricEvent(), observed.amount());
             case ControlEffect.PublishView publish -> publish(publish.view());
             case ControlEffect.PublishBuckets publish -> {
-                node.catalogueFile().save(publish.buckets());
+                node.catalogueFile()
+                        .save(
+                                publish.buckets(),
+                                isSaved -> process.post(new ControlEvent.BucketsSaved(publish.version(), isSaved)));
                 process.note("publishes " + publish.changed());
                 process.postToDataPlanes(new DataEvent.BucketsChanged(publish.buckets()));
             }
-            case ControlEffect.BucketSet set -> {
-                process.decided(set);
+            case ControlEffect.BucketSet set ->
                 node.catalogueFile().afterWrites(() -> node.run(process, () -> process.answer(set)));
-            }
             case ControlEffect.PublishAccessKeys publish -> process.note(publish);
             case ControlEffect.AccessKeysCompared compared -> process.answer(compared);
             case ControlEffect.Contact contact ->

@@ -124,8 +124,6 @@ public final class NodeProcess {
     /** By the number of the request, from 2 on. Nobody waits for the answers to number 1. */
     private final Map<Long, Consumer<ControlEffect.BucketSet>> bucketRequests = new HashMap<>();
 
-    private final Map<Long, Consumer<ControlEffect.BucketSet>> bucketDecisions = new HashMap<>();
-
     private final Map<Long, Consumer<KeyComparison>> comparisons = new HashMap<>();
     private boolean areBucketsWithheld;
     private long lastBucketRequest = 1;
@@ -399,16 +397,7 @@ public final class NodeProcess {
 
     /** @param event makes the event from the number of the request */
     public void changeBuckets(LongFunction<ControlEvent> event, Consumer<ControlEffect.BucketSet> answer) {
-        changeBuckets(event, decision -> {}, answer);
-    }
-
-    /** @param decision gets the answer before the node waits for its disk, which no client could see */
-    public void changeBuckets(
-            LongFunction<ControlEvent> event,
-            Consumer<ControlEffect.BucketSet> decision,
-            Consumer<ControlEffect.BucketSet> answer) {
         bucketRequests.put(++lastBucketRequest, answer);
-        bucketDecisions.put(lastBucketRequest, decision);
         post(CONTROL, event.apply(lastBucketRequest));
     }
 
@@ -429,10 +418,6 @@ public final class NodeProcess {
         meanwhile.run();
         areBucketsWithheld = false;
         postToDataPlanes(new DataEvent.BucketsChanged(node.buckets()));
-    }
-
-    void decided(ControlEffect.BucketSet set) {
-        Optional.ofNullable(bucketDecisions.remove(set.request())).ifPresent(observer -> observer.accept(set));
     }
 
     void answer(ControlEffect.BucketSet set) {
@@ -670,6 +655,9 @@ public final class NodeProcess {
             if (!ended) {
                 effectRunner.run(loop, effect);
             }
+        }
+        if (loop == CONTROL && !ended) {
+            cluster.catalogue().handled(cluster, this, event, changed);
         }
         boolean wasIdle = event instanceof DataEvent.Tick && effects.isEmpty();
         tickWhenDue(loop, wasIdle && cluster.scenario().has(Feature.RARE_TICKS) ? RARE_TICK_NANOS : 0);

@@ -5,6 +5,7 @@ import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The files in which a node keeps the bucket properties. As in production, a node uses a change at once and writes it
@@ -17,7 +18,7 @@ public final class SimCatalogueFile {
     private SortedMap<String, BucketProperties> latest = new TreeMap<>();
     private SortedMap<String, BucketProperties> durable = latest;
     private long writtenNanos;
-    private boolean wasRefused;
+    private long saves;
     private int bootId;
 
     public SimCatalogueFile(Timeline timeline, SimDisk disk, Randomness random) {
@@ -35,24 +36,22 @@ public final class SimCatalogueFile {
         return durable;
     }
 
-    /** Whether the disk was full at the last write. */
-    public boolean wasRefused() {
-        return wasRefused;
-    }
-
-    public void save(SortedMap<String, BucketProperties> buckets) {
+    /** @param ended learns whether the disk has taken the write, and again after each retry */
+    public void save(SortedMap<String, BucketProperties> buckets, Consumer<Boolean> ended) {
         latest = buckets;
+        long save = ++saves;
         writtenNanos = Math.max(writtenNanos, timeline.nowNanos() + disk.fsyncNanos(random));
         afterWrites(() -> {
             write(buckets);
-            if (wasRefused) {
-                retry();
+            ended.accept(!disk.isFull());
+            if (disk.isFull()) {
+                at(timeline.nowNanos() + Timeline.SECOND, () -> {
+                    if (save == saves) {
+                        save(buckets, ended);
+                    }
+                });
             }
         });
-    }
-
-    private void retry() {
-        at(timeline.nowNanos() + Timeline.SECOND, () -> save(latest));
     }
 
     /** Runs the action when the writes so far have ended; never if the process ends first. */
@@ -70,8 +69,7 @@ public final class SimCatalogueFile {
     }
 
     private void write(SortedMap<String, BucketProperties> buckets) {
-        wasRefused = disk.isFull();
-        if (!wasRefused) {
+        if (!disk.isFull()) {
             durable = buckets;
         }
     }
@@ -88,7 +86,6 @@ public final class SimCatalogueFile {
     public void restore(SortedMap<String, BucketProperties> earlier) {
         bootId++;
         writtenNanos = 0;
-        wasRefused = false;
         durable = earlier;
         latest = earlier;
     }

@@ -39,6 +39,16 @@ final class CatalogueMutants {
         }
     }
 
+    /** A node acknowledges a property that its disk has refused, without the confirmation of another member. */
+    static final class AcknowledgesUnsavedProperties implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof ControlEvent.BucketsSaved write
+                    ? new ControlEvent.BucketsSaved(write.version(), /* isSaved= */ true)
+                    : event;
+        }
+    }
+
     /** A node changes a table in its own catalogue, and asks no other node. */
     static final class ChangesTablesAlone implements Tampering {
         @Override

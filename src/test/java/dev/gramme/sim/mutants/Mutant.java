@@ -122,6 +122,10 @@ enum Mutant {
             "the catalogue during network partitions",
             CatalogueKeepsChanges.class,
             CatalogueMutants.SetsAllProperties::new),
+    ACKNOWLEDGES_UNSAVED_PROPERTIES(
+            "the catalogue on full disks",
+            CatalogueKeepsChanges.class,
+            CatalogueMutants.AcknowledgesUnsavedProperties::new),
     CHANGES_TABLES_ALONE(
             "the catalogue during network partitions",
             CatalogueKeepsChanges.class,

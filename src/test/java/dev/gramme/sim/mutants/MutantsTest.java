@@ -46,6 +46,7 @@ class MutantsTest {
             Map.entry(Mutant.SAVES_DELETED_VALUES_DURING_UPGRADE, 4L),
             Map.entry(Mutant.SKIPS_ENTRIES_OF_WRITABLE_TABLES, 3L),
             Map.entry(Mutant.STOPS_ALL_SHARDS_AFTER_ROLLBACK, 2L),
+            Map.entry(Mutant.ACKNOWLEDGES_UNSAVED_PROPERTIES, 3L),
             Map.entry(Mutant.UNDOES_PROPERTIES_BEFORE_LOSS, 2L),
             Map.entry(Mutant.READS_ITEMS_FROM_ONE_OWNER, 5L),
             Map.entry(Mutant.LISTS_ONE_REPLICA, 2L),

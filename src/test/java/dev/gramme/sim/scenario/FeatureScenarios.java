@@ -190,6 +190,8 @@ final class FeatureScenarios {
                             Fault.REORDER,
                             Fault.CLOCK_SKEW)
                     .with(Workload.CATALOGUE),
+            of("the catalogue on full disks", Fault.DISK_FULL, Fault.CRASH, Fault.ISOLATE_ONE)
+                    .with(Workload.CATALOGUE),
             changing("the catalogue while nodes join", Fault.JOIN, Fault.CRASH, Fault.DELAY)
                     .with(Workload.CATALOGUE),
             of("changed keys during crashes", Fault.CRASH, Fault.CRASH_ALL, Fault.DELAY)

@@ -1,0 +1,81 @@
+package dev.gramme.protocol.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.compat.FormatDowngrade;
+import dev.gramme.protocol.controlplane.ControlEffect.BucketSet;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.cluster.Gossip;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class BucketAcknowledgementsTest {
+    private final ControlCluster cluster = new ControlCluster(3, 1);
+
+    private void setAtFirstWithFullDisks(int... full) {
+        cluster.startAll();
+        cluster.run(3_000);
+        IntStream.of(full).forEach(number -> cluster.at(number).isDiskFull = true);
+        cluster.at(1).handle(new ControlEvent.SetBucket(1, BucketProperties.defaults("carts", 3)));
+    }
+
+    private List<String> errorsOfAnswers() {
+        return cluster.at(1).effects.stream()
+                .filter(BucketSet.class::isInstance)
+                .map(effect -> ((BucketSet) effect).error())
+                .toList();
+    }
+
+    @Test
+    void a_change_is_acknowledged_once_the_own_disk_has_it() {
+        setAtFirstWithFullDisks(2, 3);
+        assertThat(errorsOfAnswers()).isEmpty();
+
+        cluster.run(100);
+
+        assertThat(errorsOfAnswers()).containsExactly("");
+    }
+
+    @Test
+    void a_refused_change_is_acknowledged_once_the_disk_of_another_member_has_it() {
+        setAtFirstWithFullDisks(1, 2);
+
+        cluster.run(500);
+
+        assertThat(errorsOfAnswers()).containsExactly("");
+    }
+
+    @Test
+    void members_whose_disks_refuse_a_change_too_do_not_confirm_it() {
+        setAtFirstWithFullDisks(1, 2, 3);
+
+        cluster.run(3_000);
+
+        assertThat(cluster.at(2).published).containsKey("carts");
+        assertThat(errorsOfAnswers()).containsExactly(BucketSet.UNSAVED);
+    }
+
+    @Test
+    void a_refused_change_is_acknowledged_if_a_retry_succeeds_in_time() {
+        setAtFirstWithFullDisks(1, 2, 3);
+        cluster.run(1_000);
+
+        cluster.at(1).handle(new ControlEvent.BucketsSaved(1, /* isSaved= */ true));
+
+        assertThat(errorsOfAnswers()).containsExactly("");
+    }
+
+    @Test
+    void only_members_with_the_new_format_hear_of_unsaved_buckets() {
+        Gossip gossip = new Gossip(1, 2, 3, 4, List.of());
+        Message ack = new Message.Ack(7, gossip, /* hasUnsavedBuckets= */ true);
+
+        assertThat(MessageCodec.decode(MessageCodec.encode(ack))).isEqualTo(ack);
+        assertThat(FormatDowngrade.of(ack, Formats.UNSAVED_BUCKETS)).isEqualTo(ack);
+        assertThat(FormatDowngrade.of(ack, Formats.UNSAVED_BUCKETS - 1)).isEqualTo(new Message.Ack(7, gossip));
+    }
+}
