@@ -306,14 +306,24 @@ final class StrongCommand extends Operation {
         }
         answered = true;
         context.operations().stepped(this);
-        if (mayHaveActed
-                && outcome instanceof PutOutcome.Failed failed
-                && !failed.failure().isSameEverywhere()) {
+        if (outcome instanceof PutOutcome.Failed failed && !failed.failure().isSameEverywhere()) {
+            fail(failed, event);
+        } else {
+            request.answer(outcome, event);
+        }
+    }
+
+    private void fail(PutOutcome.Failed failed, EventContext event) {
+        PutOutcome outcome = failed;
+        if (mayHaveActed) {
             event.out().count(MetricEvent.PUT_INDETERMINATE);
-            request.answer(
-                    new PutOutcome.Indeterminate(
-                            1, Majority.of(event.cluster().view(), partition).size(), failed.detail()),
-                    event);
+            outcome = new PutOutcome.Indeterminate(
+                    1, Majority.of(event.cluster().view(), partition).size(), failed.detail());
+        }
+        // No poll is won without this node's vote, so the other owners may succeed where it has failed, as when its disk
+        // has just become full. An overloaded key, however, would only get a rival proposer.
+        if (failed.failure() == Failure.UNAVAILABLE || failed.failure() == Failure.STORAGE_FULL) {
+            ForwardedCommand.failedHere(request, outcome, beganNanos, event, context);
         } else {
             request.answer(outcome, event);
         }

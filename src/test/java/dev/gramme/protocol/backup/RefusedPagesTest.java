@@ -141,7 +141,7 @@ class RefusedPagesTest {
     }
 
     private RestoreOutcome outcomeOf(long request) {
-        nodes.pass(600);
+        nodes.pass(1_500);
         return nodes.restores.get(request);
     }
 }

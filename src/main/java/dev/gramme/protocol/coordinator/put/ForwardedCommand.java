@@ -13,6 +13,7 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
+import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.hedge.Backlog;
@@ -118,6 +119,30 @@ public final class ForwardedCommand extends Operation {
         put.candidates.declined(context.self());
         put.begin(
                 put.candidates.healthyOwnersFirst(ReplicaSelector.coordinators(request, event, context), event), event);
+    }
+
+    /**
+     * Ends a command for a strong key that this node has failed to decide. If the command began here and another owner
+     * may do better, it goes on to the other owners, and never returns to this node. A peer does that itself.
+     *
+     * @param outcome a failure, or an unknown outcome if the command may have been proposed
+     * @param beganNanos when the command began here
+     */
+    public static void failedHere(
+            CommandRequest request,
+            PutOutcome outcome,
+            long beganNanos,
+            EventContext event,
+            CoordinatorContext context) {
+        if (request.replyTarget() instanceof ReplyTarget.Peer || event.nanos() >= request.deadlineNanos()) {
+            request.answer(outcome, event);
+            return;
+        }
+        PutOutcome.Failed refusal = outcome instanceof PutOutcome.Failed failed ? failed : UNREACHABLE;
+        ForwardedCommand put = new ForwardedCommand(request, refusal, beganNanos, event, context);
+        put.indeterminate = outcome instanceof PutOutcome.Indeterminate unknown ? unknown : null;
+        put.candidates.triedHere();
+        put.begin(ReplicaSelector.coordinators(request, event, context), event);
     }
 
     private void begin(List<NodeId> nodes, EventContext event) {
