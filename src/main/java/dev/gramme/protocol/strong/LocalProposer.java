@@ -193,7 +193,7 @@ public final class LocalProposer implements Proposer {
         }
         memory.stopWaiting(key);
         if (running != null) {
-            commands.forEach(running::add);
+            running.add(commands, event);
         } else if (!commands.isEmpty()) {
             startRound(commands, event, context);
         }

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +53,7 @@ final class Poll {
     private VersionSet latest;
 
     private Ballot outbidBy = Ballot.NONE;
+    private boolean isRepeated;
 
     /**
      * Whether full disks are the only reason for the refusals so far. The client is then told so, and not that owners
@@ -86,12 +88,16 @@ final class Poll {
      * @param delta stands for an Accept, where owners understand it; null to send the request itself
      */
     void send(@Nullable StateDelta delta, long deadlineNanos, EventContext event) {
+        send(this::isAwaited, delta, deadlineNanos, event);
+    }
+
+    private void send(Predicate<NodeId> isAsked, @Nullable StateDelta delta, long deadlineNanos, EventContext event) {
         ClusterView view = event.cluster().view();
         passOverDownOwners(view);
         Message brief =
                 delta == null ? null : new VoteRequest.AcceptDelta(request.id(), request.key(), request.ring(), delta);
         for (NodeId owner : majority.owners()) {
-            if (!isAwaited(owner)) {
+            if (!isAsked.test(owner)) {
                 continue;
             }
             if (brief != null && view.understands(owner, Formats.DELTAS)) {
@@ -108,21 +114,42 @@ final class Poll {
     }
 
     /**
-     * Asks the silent owners again. They mostly have the first request and are just slow, so a large state is only
-     * named by its digest.
+     * Asks the silent owners again, and those that have refused, because the silent ones may never answer. They mostly
+     * have the first request and are just slow, so a large state is only named by its digest.
      */
     void repeat(long deadlineNanos, EventContext event) {
-        send(
-                request instanceof VoteRequest.Accept accept && StateDeltas.isLarge(accept.state())
-                        ? StateDeltas.naming(accept.state())
-                        : null,
-                deadlineNanos,
-                event);
+        isRepeated = true;
+        send(owner -> isAwaited(owner) || mayHaveRecovered(owner, event), largeStateByName(), deadlineNanos, event);
+    }
+
+    /** Asks the owners that have refused again, if the poll is stuck. */
+    void repeatToRefusing(long deadlineNanos, EventContext event) {
+        if (isRepeated && !refusing.isEmpty()) {
+            send(owner -> mayHaveRecovered(owner, event), largeStateByName(), deadlineNanos, event);
+        }
+    }
+
+    /** An owner whose disk is still full would fetch a large state only to refuse it again. */
+    private boolean mayHaveRecovered(NodeId owner, EventContext event) {
+        ClusterView view = event.cluster().view();
+        return !owner.equals(self)
+                && refusing.containsKey(owner)
+                && (largeState() == null ? view.mayAnswer(owner) : view.mayStore(owner));
+    }
+
+    private @Nullable VersionSet largeState() {
+        return request instanceof VoteRequest.Accept accept && StateDeltas.isLarge(accept.state())
+                ? accept.state()
+                : null;
+    }
+
+    private @Nullable StateDelta largeStateByName() {
+        return largeState() instanceof VersionSet state ? StateDeltas.naming(state) : null;
     }
 
     /** Sends the whole state to an owner that could not apply a delta, once for all deltas so far. */
     void sendWhole(NodeId owner, long deadlineNanos, EventContext event) {
-        if (sentDelta.remove(owner) && isAwaited(owner)) {
+        if (sentDelta.remove(owner) && !granted.contains(owner)) {
             event.out().send(owner, request, deadlineNanos);
         }
     }

@@ -114,9 +114,12 @@ final class Round extends Operation {
                 context.hedging().usual(RequestKind.VOTE));
     }
 
-    /** Lets a command wait for the next proposal. */
-    void add(StrongCommand command) {
-        commands.add(command);
+    /** Lets commands wait for the next proposal. An owner that has refused this poll may be able to serve them. */
+    void add(List<StrongCommand> further, EventContext event) {
+        commands.addAll(further);
+        if (poll != null && !further.isEmpty()) {
+            poll.repeatToRefusing(lastDeadlineNanos(), event);
+        }
     }
 
     /** Tells the caller which state the next vote may need from disk; null if an answer may lead to other keys too. */
