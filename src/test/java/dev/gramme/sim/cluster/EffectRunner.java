@@ -259,6 +259,7 @@ final class EffectRunner {
         cluster.rollbacks().sent(node.id(), to, message);
         cluster.ringChangeRules().sent(node.id(), to, message);
         cluster.distantPages().sent(node.id(), to, message);
+        cluster.transferProgress().sent(node.id(), to, message);
     }
 
     /** Whether this node was removed by force, and others have purged the partition without its promise. */

@@ -119,6 +119,7 @@ public final class SimCluster {
     private final WritesStayReadable readability = new WritesStayReadable(this);
     private final RingChangesFollowRules ringChangeRules = new RingChangesFollowRules(this);
     private final BackgroundWorkIsAdmitted admittedWork = new BackgroundWorkIsAdmitted(timeline);
+    private final TransferProgress transferProgress = new TransferProgress(timeline);
     private final ClustersStayApart separation = new ClustersStayApart(timeline);
     private final IdempotencyKeysNameOneWrite idempotencyKeys = new IdempotencyKeysNameOneWrite(timeline);
     private final CachedStatesAreCurrent cachedStates = new CachedStatesAreCurrent(timeline);
@@ -314,6 +315,10 @@ public final class SimCluster {
 
     public DistantPages distantPages() {
         return distantPages;
+    }
+
+    public TransferProgress transferProgress() {
+        return transferProgress;
     }
 
     public Limits limits() {

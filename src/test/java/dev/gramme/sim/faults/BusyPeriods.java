@@ -7,11 +7,13 @@ import dev.gramme.protocol.dataplane.background.LatencySignal;
 
 /**
  * Simulates clients that sometimes need a node for themselves: for some seconds now and then it admits no background
- * work.
+ * work. That lasts at most 12 seconds, which is longer than a file transfer waits. A real budget never shrinks to
+ * nothing, and the checkers' timeouts rely on that.
  */
 public final class BusyPeriods implements BackgroundAdmission {
     private static final long PERIOD_NANOS = 4_000_000_000L;
     private static final int BUSY_PERIOD_EVERY = 5;
+    private static final int MAX_PERIODS_IN_A_ROW = 3;
 
     private final BackgroundAdmission control;
     private final long seed;
@@ -24,6 +26,14 @@ public final class BusyPeriods implements BackgroundAdmission {
 
     private boolean isBusy(long nowNanos) {
         long period = Math.floorDiv(nowNanos, PERIOD_NANOS);
+        int inARow = 0;
+        while (inARow <= MAX_PERIODS_IN_A_ROW && isDrawn(period - inARow)) {
+            inARow++;
+        }
+        return inARow > 0 && inARow <= MAX_PERIODS_IN_A_ROW;
+    }
+
+    private boolean isDrawn(long period) {
         return Math.floorMod(
                         Long.rotateLeft((period ^ seed) * 0x9E3779B97F4A7C15L, 29) * 0xBF58476D1CE4E5B9L >>> 33,
                         BUSY_PERIOD_EVERY)

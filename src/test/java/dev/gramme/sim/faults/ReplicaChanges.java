@@ -55,8 +55,8 @@ public final class ReplicaChanges {
         // each step gets a multiple of the limit, and more between sites.
         int limitsPerStep = cluster.sites().areApart() ? 4 : 2;
         boolean isSlow = cluster.scenario().has(Feature.SMALL_PAGES);
-        BooleanSupplier hasTime =
-                cluster.distantPages().timeout(LIMIT_NANOS * (isSlow ? limitsPerStep * (wanted - step) : 1));
+        BooleanSupplier hasTime = cluster.transferProgress()
+                .extend(cluster.distantPages().timeout(LIMIT_NANOS * (isSlow ? limitsPerStep * (wanted - step) : 1)));
         while (step < wanted && hasTime.getAsBoolean()) {
             ringChanges.removeAllDestroyed();
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);

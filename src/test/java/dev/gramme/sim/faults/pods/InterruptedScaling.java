@@ -30,7 +30,7 @@ final class InterruptedScaling {
         loseJoiningPod(1, 3);
         settleAt(3, "after growing");
         if (cluster.rings().settled().replicas() != set.wantedReplicas()) {
-            checker.add("three pods have N = " + cluster.rings().settled().replicas());
+            fail("three pods have N = " + cluster.rings().settled().replicas());
         }
         if (dice.chance(0.5)) {
             loseJoiningPod(3, 5);
@@ -56,7 +56,7 @@ final class InterruptedScaling {
         set.scale(3);
         pass(3_000);
         if (cluster.nodes().stream().anyMatch(set::isReady)) {
-            checker.add("a pod became ready although half of the members are never restarted");
+            fail("a pod became ready although half of the members are never restarted");
         }
         settleAt(6, "after the missing pods are back");
     }
@@ -95,14 +95,23 @@ final class InterruptedScaling {
 
     private void await(BooleanSupplier condition, BooleanSupplier isExcused, String finding) {
         long endNanos = cluster.timeline().nowNanos() + LIMIT_NANOS;
+        BooleanSupplier hasTime =
+                cluster.transferProgress().extend(() -> cluster.timeline().nowNanos() <= endNanos);
         while (checker.findings().isEmpty() && !condition.getAsBoolean()) {
             pass(2);
-            if (cluster.timeline().nowNanos() > endNanos) {
+            if (!hasTime.getAsBoolean()) {
                 if (isExcused.getAsBoolean()) {
                     return;
                 }
-                checker.add(finding);
+                fail(finding);
             }
+        }
+    }
+
+    /** Each step builds on the previous one, so only the first finding means anything. */
+    private void fail(String finding) {
+        if (checker.findings().isEmpty()) {
+            checker.add(finding);
         }
     }
 
