@@ -103,7 +103,12 @@ final class RepeatedParts {
     }
 
     private Dot firstDotOf(Stamp stamp) {
-        return firstDots.getOrDefault(stamp.dot(), stamp.dot());
+        return firstDotOf(stamp.dot());
+    }
+
+    /** Returns the dot that stands for all attempts of this dot's change. */
+    Dot firstDotOf(Dot attempt) {
+        return firstDots.getOrDefault(attempt, attempt);
     }
 
     /**

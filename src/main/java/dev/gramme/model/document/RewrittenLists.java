@@ -36,8 +36,6 @@ final class RewrittenLists {
 
     private final Document document;
     private final ByPath<Part> fields;
-    /** By the trace of a leaf, the changes that have removed all parts with that leaf, not counting copies. */
-    private final Map<Leaf, Set<Stamp>> removersOfAll = new HashMap<>();
     /**
      * The document as the client of each uninformed write had read it. Each is costly, and a document may have many
      * lists.
@@ -52,13 +50,6 @@ final class RewrittenLists {
         this.document = document;
         this.fields = ByPath.ofParts(document.parts());
         this.uninformed = document.changes().uninformed();
-        for (Part part : document.parts()) {
-            if (!uninformed.contains(part.written().dot())) {
-                removersOfAll
-                        .computeIfAbsent(part.leaf().trace(), leaf -> removersOf(part))
-                        .retainAll(removersOf(part));
-            }
-        }
         this.repeated = new RepeatedParts(document.changes().repeated(), uninformed);
     }
 
@@ -85,17 +76,22 @@ final class RewrittenLists {
                 .filter(write -> write.isUninformed() && document.knows(write.read()))
                 .flatMap(write -> copyAt(path, write).stream())
                 .toList();
+        if (copies.isEmpty()) {
+            return;
+        }
+        DeliberateRemovals removals = new DeliberateRemovals(
+                fields.at(path), uninformed, document.changes().forgotten(), repeated);
         for (Copy copy : copies) {
             Map<String, List<Part>> byText =
                     copy.originals.stream().collect(Collectors.groupingBy(RewrittenLists::textOf));
             Optional<Stamp> longer = copies.stream()
-                    .filter(other -> supersedes(other, copy))
+                    .filter(other -> supersedes(other, copy, removals))
                     .map(other -> other.first().written())
                     .findFirst();
             for (Part part : copy.parts) {
                 List<Part> originals =
                         part.leaf().isValue() ? copy.originals : byText.getOrDefault(textOf(part), List.of());
-                removalOfAll(originals, part).or(() -> longer).ifPresent(by -> removed.put(part.id(), by));
+                removalOfAll(originals, part, removals).or(() -> longer).ifPresent(by -> removed.put(part.id(), by));
             }
         }
     }
@@ -136,33 +132,13 @@ final class RewrittenLists {
     }
 
     /** Returns the latest change that has removed one of the originals, if none of them is left. */
-    private Optional<Stamp> removalOfAll(List<Part> originals, Part copy) {
+    private static Optional<Stamp> removalOfAll(List<Part> originals, Part copy, DeliberateRemovals deliberate) {
         List<Stamp> removals = originals.stream()
-                .flatMap(original -> removalOf(original, copy).stream())
+                .flatMap(original -> deliberate.of(original, copy).stream())
                 .toList();
         return removals.size() < originals.size()
                 ? Optional.empty()
                 : removals.stream().max(Stamp::compareTo);
-    }
-
-    /** Returns a change that has removed the original on purpose. An uninformed write may only have copied it. */
-    private Optional<Stamp> removalOf(Part original, Part copy) {
-        Set<Stamp> ofAll = removersOfAll.getOrDefault(original.leaf().trace(), removersOf(original));
-        // A retried append leaves duplicates. A merge marks the surplus ones as removed, and so does a PUT that seems
-        // to have read them all. The element stays in both cases, so a removal counts only if it has hit all of them.
-        return original.removals().stream()
-                .map(Removal::by)
-                .filter(by -> !uninformed.contains(by.dot()) && !repeated.isSameChange(by, copy.written()))
-                .filter(ofAll::contains)
-                .findFirst();
-    }
-
-    /** Returns the changes that have removed the part itself, and not only a duplicate of it. */
-    private static Set<Stamp> removersOf(Part part) {
-        return part.removals().stream()
-                .filter(removal -> removal.written().equals(part.written().dot()))
-                .map(Removal::by)
-                .collect(Collectors.toCollection(HashSet::new));
     }
 
     /**
@@ -171,7 +147,7 @@ final class RewrittenLists {
      * yields to the shorter, or two replicas could each remove one of them. A set need not supersede anything, because
      * it is shown in preference to a value, and joined with another set.
      */
-    private boolean supersedes(Copy longer, Copy shorter) {
+    private static boolean supersedes(Copy longer, Copy shorter, DeliberateRemovals removals) {
         Set<Part> shared = new HashSet<>(shorter.originals);
         List<Part> further = longer.originals.stream()
                 .filter(original -> !shared.contains(original))
@@ -183,8 +159,8 @@ final class RewrittenLists {
                         .noneMatch(original ->
                                 shorter.seen.covers(original.written().dot()))
                 && further.stream()
-                        .anyMatch(
-                                original -> removalOf(original, longer.first()).isEmpty());
+                        .anyMatch(original ->
+                                removals.of(original, longer.first()).isEmpty());
     }
 
     private static String textOf(Part part) {

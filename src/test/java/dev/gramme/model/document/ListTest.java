@@ -353,6 +353,42 @@ class ListTest {
         assertThat(one.read()).isEqualTo("absent");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            [1,2]   | [3,2]
+            [1,1,2] | [3,3,2]
+            [1,2]   | [1,2]
+            """)
+    void a_removed_list_stays_away_although_a_later_append_has_equal_elements(String removed, String later) {
+        one.patch(appending(removed));
+        CausalContext seen = one.context();
+        one.delete(seen);
+        one.patch(appending(later));
+        two.put(document(removed), seen);
+        assertLog(later);
+    }
+
+    @Test
+    void a_list_that_was_set_back_to_its_base_loses_the_appends_that_an_uninformed_put_has_written_back() {
+        one.put(document("[]"), CausalContext.EMPTY);
+        one.patch(appending("[1,1]"));
+        CausalContext seen = one.context();
+        one.patch(json("{'set':{'/log':[]}}"));
+        two.put(document("[1,1]"), seen);
+        assertLog("[]");
+    }
+
+    @Test
+    void an_uninformed_delete_removes_a_list_that_an_uninformed_put_has_written_back() {
+        TestReplica three = new TestReplica(3, time);
+        one.patch(appending("[1,1]"));
+        three.delete(one.context());
+        two.put(document("[1,1]"), one.context());
+        one.receive(three);
+        sync();
+        assertThat(one.read()).isEqualTo("absent");
+    }
+
     @Test
     void a_delete_removes_a_list_that_was_rewritten_since_its_client_read_it() {
         one.patch(appending("[1,2]"));

@@ -53,6 +53,11 @@ public final class StoredDocuments {
                                 copy -> memory.logOf(copy.birth()).uninformed().contains(copy.dot()));
     }
 
+    /** Returns whether several nodes have applied the change, because a client or a node has sent it again. */
+    public boolean isRepeated(DocumentChange change, long untilNanos) {
+        return copiesOf(change, untilNanos).size() > 1;
+    }
+
     /**
      * Returns why the read may show fields that a put or delete has not edited as its client had read them; else null.
      */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,6 +61,11 @@ public final class ListsKeepAppends implements Checker {
         List<DocumentChange> named = appends.stream()
                 .filter(append -> names.contains(append.write().name()))
                 .toList();
+        // The appends that a copy may have to keep: those that stay, and those whose removal may miss a duplicate.
+        Predicate<DocumentChange> isRepeated =
+                change -> history.storedDocuments().isRepeated(change, read.answeredNanos());
+        List<DocumentChange> lasting =
+                appends.stream().filter(isRepeated.or(named::contains)).toList();
         Excuse any = null;
         for (DocumentChange append : appends) {
             String name = append.write().name();
@@ -69,7 +75,7 @@ public final class ListsKeepAppends implements Checker {
             }
             if (excuse == null
                     && (log.contains(name)
-                            ? mayOutliveRemoval(append, named, copies)
+                            ? !named.contains(append) && mayOutliveRemoval(append, lasting, copies, isRepeated)
                             : mayBeHidden(append, named, copies))) {
                 excuse = Excuse.LIST_REWRITTEN;
             }
@@ -84,15 +90,16 @@ public final class ListsKeepAppends implements Checker {
 
     /** A copy goes only as a whole, so it keeps a removed append if it has another that stays, or was copied again. */
     private static boolean mayOutliveRemoval(
-            DocumentChange append, List<DocumentChange> named, List<DocumentChange> copies) {
+            DocumentChange append,
+            List<DocumentChange> lasting,
+            List<DocumentChange> copies,
+            Predicate<DocumentChange> isRepeated) {
         List<DocumentChange> with =
                 copies.stream().filter(put -> put.hasSeen(append)).toList();
-        return !named.contains(append)
-                && (with.size() > 1
-                        || with.stream()
-                                .anyMatch(put -> put.write().attempts().size() > 1
-                                        || append.write().attempts().size() > 1
-                                        || named.stream().anyMatch(put::hasSeen)));
+        return with.size() > 1
+                || with.stream()
+                        .anyMatch(
+                                put -> isRepeated.test(put) || lasting.stream().anyMatch(put::hasSeen));
     }
 
     /** Only the latest copy is shown, and it may lack an append that another one has replaced. */
