@@ -17,6 +17,7 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Holdings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -97,7 +98,8 @@ public final class MissedBucketsKeepPromises {
                 history.losses().excuseForStrongBuckets(ChangeStream.PAGES, Bucket.LATE_STRONG, Bucket.LATE_HISTORY);
         writtenAlone.forEach((dot, key) -> {
             Key copy = UnorderedWrites.keyOfCopy(key, dot, cluster.rings().settled());
-            if (isBroken(published.contains(dot) || !storedDots(copy).isEmpty(), ofOneCopy)) {
+            boolean hasSurvived = history.losses().hasSurvivor(copy, Holdings.withKey(copy));
+            if (isBroken(published.contains(dot) || !storedDots(copy).isEmpty(), hasSurvived ? null : ofOneCopy)) {
                 add("the write " + dot + " to " + key + " is neither in the stream nor saved");
             }
         });

@@ -155,12 +155,11 @@ public final class Losses {
             return Excuse.COPIES_LOST;
         }
         Excuse excuse = excuseForLosing(Holdings.withVersion(key, dot), w, invokedNanos, answeredNanos);
-        return excuse == null || hasSurvivor(key, dot) ? null : excuse;
+        return excuse == null || hasSurvivor(key, Holdings.withVersion(key, dot)) ? null : excuse;
     }
 
-    /** Whether an owner had the version during some loss, and has neither lost it since nor handed it off. */
-    private boolean hasSurvivor(Key key, Dot dot) {
-        Predicate<Holdings> holders = Holdings.withVersion(key, dot);
+    /** Whether an owner was among the holders during some loss, and has neither lost its copy nor handed it off. */
+    public boolean hasSurvivor(Key key, Predicate<Holdings> holders) {
         for (Loss loss : losses) {
             for (NodeId owner : loss.ofOwners.keySet()) {
                 if (holders.test(loss.ofOwners.get(owner))

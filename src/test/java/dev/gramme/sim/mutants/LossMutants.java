@@ -1,12 +1,17 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -22,7 +27,7 @@ import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.engine.Timeline;
-import java.util.ArrayList;
+import dev.gramme.sim.history.Bucket;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -103,12 +108,34 @@ final class LossMutants {
             return buckets.test(key.bucket());
         }
 
-        private void forget(SimNode node, int partition) {
+        void forget(SimNode node, int partition) {
             List<KeyDigest> forgotten = node.disk().visible().partition(partition).entrySet().stream()
                     .filter(state -> forgets(state.getKey(), node.cluster()))
                     .map(state -> new KeyDigest(state.getKey(), StateDigest.of(state.getValue())))
                     .toList();
             node.disk().append(List.of(new Mutation.Purge(partition, PurgeFence.NONE, forgotten)), () -> {}, () -> {});
+        }
+    }
+
+    /** When a disk is lost, another owner deletes what the items of its partitions hold at that moment. */
+    static final class DeletesItemsAfterLoss extends ForgetsKeysAfterLoss {
+        private final Set<Key> deleted = new HashSet<>();
+
+        DeletesItemsAfterLoss() {
+            super(Bucket.DOCUMENTS::equals, 0);
+        }
+
+        @Override
+        void forget(SimNode node, int partition) {
+            node.disk().visible().partition(partition).forEach((key, state) -> {
+                boolean isItem = forgets(key, node.cluster())
+                        && key.fullName().key().text().startsWith("item");
+                if (isItem && node.isWorking() && deleted.add(key)) {
+                    Action delete = Change.DELETE.asPatch(Bytes.utf8("after a loss"));
+                    PutCommand put = new PutCommand(key, state.context(), 0, delete, RequestOptions.DEFAULT);
+                    node.process().put(put.withMode(new WriteMode.AfterRead(state, PurgeFence.NONE)), outcome -> {});
+                }
+            });
         }
     }
 
@@ -148,6 +175,22 @@ final class LossMutants {
         }
     }
 
+    /** The other owners forget the keys of a lost disk whose writes all had W = 1. */
+    static final class ForgetsWritesOfOneCopy extends ForgetsKeysAfterLoss {
+        ForgetsWritesOfOneCopy() {
+            super(Bucket.SIBLINGS::equals, 0);
+        }
+
+        @Override
+        boolean forgets(Key key, SimCluster cluster) {
+            return super.forgets(key, cluster)
+                    && cluster.history().writes().stream()
+                            .filter(write -> write.key().equals(key))
+                            .allMatch(write -> write.acknowledged()
+                                    && write.attempts().stream().allMatch(attempt -> attempt.w() == 1));
+        }
+    }
+
     /** An owner confirms its own reads, even while its copy is incomplete. */
     static final class ConfirmsWhileRebuilding implements Tampering {
         private final Map<NodeId, SimNode> nodes = new HashMap<>();
@@ -180,37 +223,24 @@ final class LossMutants {
         }
     }
 
-    /** A node with read errors refuses one record of a batch, and goes on with the others. */
-    static final class RefusesPartOfBatches implements Tampering {
-        private final Map<NodeId, SimNode> nodes = new HashMap<>();
-        private final List<Effect> refusals = new ArrayList<>();
-
-        @Override
-        public void started(SimNode node) {
-            nodes.put(node.id(), node);
-        }
-
+    /** A node with read errors leaves one record out of a batch, and crashes before it has answered for that one. */
+    static final class StoresPartOfBatches extends KnowsNodes {
         @Override
         public Event event(NodeId self, Event event) {
-            if (event instanceof DataEvent.PutTogether(List<DataEvent.Put> puts)
-                    && puts.size() > 1
-                    && Objects.requireNonNull(nodes.get(self))
-                            .disk()
-                            .readErrors()
-                            .isAny()) {
-                refusals.add(new DataEffect.Answer(
-                        puts.getFirst().request(), new PutOutcome.Failed(Failure.STORAGE_BROKEN, "unreadable")));
-                return new DataEvent.PutTogether(puts.subList(1, puts.size()));
+            SimNode node = node(self);
+            if (!(event instanceof DataEvent.PutTogether(List<DataEvent.Put> puts))
+                    || puts.size() < 2
+                    || !node.disk().readErrors().isAny()) {
+                return event;
             }
-            return event;
-        }
-
-        @Override
-        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            List<Effect> all = new ArrayList<>(effects);
-            all.addAll(refusals);
-            refusals.clear();
-            return all;
+            node.cluster().timeline().after(50 * Timeline.MILLI, () -> {
+                if (node.isWorking()) {
+                    node.cluster().disturbed();
+                    node.crash();
+                    node.start();
+                }
+            });
+            return new DataEvent.PutTogether(puts.subList(1, puts.size()));
         }
     }
 

@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.replica.UnorderedWrites;
 import dev.gramme.sim.backups.RestoresFinish;
 import dev.gramme.sim.changes.MissedBucketsKeepPromises;
 import dev.gramme.sim.changes.OnlyUnorderedWritesAreSaved;
@@ -197,13 +198,14 @@ enum Mutant {
     READS_ONE_REPLICA(
             "network splits and isolated nodes", StrictReadsSeeWrites.class, RequestMutants.ReadsOneReplica::new),
     USES_NO_FALLBACKS("crashes", ReachableQuorumsSucceed.class, RequestMutants.UsesNoFallbacks::new),
-    DROPS_GETS_AFTER_PAUSE("paused processes", ReachableQuorumsSucceed.class, RequestMutants.DropsGetsAfterPause::new),
-    DROPS_GETS_AT_SLOW_DISK(
-            "crashes + SLOW_DISK", ReachableQuorumsSucceed.class, RequestMutants.DropsGetsAtSlowDisk::new),
-    DROPS_PUTS_AT_SLOW_DISK(
+    REFUSES_GETS_AFTER_PAUSE(
+            "paused processes", ReachableQuorumsSucceed.class, RecoveryMutants.RefusesGetsAfterPause::new),
+    REFUSES_GETS_AT_SLOW_DISK(
+            "crashes + SLOW_DISK", ReachableQuorumsSucceed.class, RecoveryMutants.RefusesGetsAtSlowDisk::new),
+    REFUSES_PUTS_AT_SLOW_DISK(
             "no faults + SLOW_DISK + STEADY_CLIENT",
             ReachableQuorumsSucceed.class,
-            RequestMutants.DropsPutsAtSlowDisk::new),
+            RecoveryMutants.RefusesPutsAtSlowDisk::new),
     IGNORES_LATE_REPLIES(
             "no faults + DELAY + STEADY_CLIENT",
             ReachableQuorumsSucceed.class,
@@ -214,6 +216,22 @@ enum Mutant {
             RequestMutants.JoinerNeedsAllMembers::new),
     REPEATS_NO_GET(
             "one replica + DROP + STEADY_CLIENT", ReachableQuorumsSucceed.class, RequestMutants.RepeatsNoGet::new),
+    SPARES_FALLBACKS(
+            "two replicas despite isolated nodes + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            ReachableQuorumsSucceed.class,
+            RecoveryMutants.SparesFallbacks::new),
+    REFUSES_DOCUMENTS_WHILE_OWNER_IS_SILENT(
+            "documents + ISOLATE_ONE + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            ReachableQuorumsSucceed.class,
+            RecoveryMutants.RefusesDocumentsWhileOwnerIsSilent::new),
+    REFUSES_PUTS_AFTER_SHORT_PAUSE(
+            "no faults + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + 5 seconds",
+            ReachableQuorumsSucceed.class,
+            RecoveryMutants.RefusesPutsAfterShortPause::new),
+    READMITS_SLOWLY(
+            "no faults + CLEAN_RESTART + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            ReachableQuorumsSucceed.class,
+            RecoveryMutants.ReadmitsSlowly::new),
     AWAITS_VERDICT_ON_SUSPECTS(
             "crashes + CLEAN_RESTART", ReachableQuorumsSucceed.class, MemberMutants.AwaitsVerdictOnSuspects::new),
     REPLACES_NO_SILENT_REPLICA("crashes", ReachableQuorumsSucceed.class, MemberMutants.ReplacesNoSilentReplica::new),
@@ -540,14 +558,18 @@ enum Mutant {
             "all disks restored from snapshots + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             AcknowledgedWritesSurvive.class,
             () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.SIBLINGS::equals, 0)),
-    FORGETS_ITEMS_AFTER_LOSS(
+    DELETES_ITEMS_AFTER_LOSS(
             "items during crashes + WIPE_ONCE + FEW_CLIENTS + NO_BACKUPS",
             ItemUpdatesCountOnce.class,
-            () -> new LossMutants.ForgetsKeysAfterLoss(Bucket.DOCUMENTS::equals, 0)),
+            LossMutants.DeletesItemsAfterLoss::new),
     RESTORES_NO_ENTRIES_AFTER_ROLLBACK(
             "indexes + LATE_WITNESS + FEW_PARTITIONS + NO_BACKUPS",
             IndexesEqualTheirValues.class,
             LossMutants.RestoresNoEntries::new),
+    FORGETS_WRITES_OF_ONE_COPY(
+            "a flapping fallback - FLAPPING + WIPE_ONCE + 8 seconds + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            AcknowledgedWritesSurvive.class,
+            LossMutants.ForgetsWritesOfOneCopy::new),
     RETURNS_EMPTY_CONTEXTS_DURING_UPGRADE(
             "a rolling upgrade + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             WritersSeeTheirWrites.class,
@@ -604,10 +626,10 @@ enum Mutant {
             "two replicas despite isolated nodes + WIPE_ONCE + LONG_ABSENCE + FEW_PARTITIONS + NO_BACKUPS",
             OnlyOwnersDenyKeys.class,
             LossMutants.ConfirmsWhileRebuilding::new),
-    REFUSES_PART_OF_BATCHES(
+    STORES_PART_OF_BATCHES(
             "read errors + RECORDS + FEW_CLIENTS + NO_BACKUPS",
             BatchesAreStoredWhole.class,
-            LossMutants.RefusesPartOfBatches::new),
+            LossMutants.StoresPartOfBatches::new),
     DENIES_LOST_KEYS(
             "all owners of a partition are removed + RARE_TICKS + FEW_CLIENTS + NO_BACKUPS",
             OnlyOwnersDenyKeys.class,
@@ -624,6 +646,10 @@ enum Mutant {
             "pods are scaled by a flaky API", PodsFollowTheirSize.class, PodMutants.StopsBeforeHandoff::new),
     DROPS_UNORDERED_WRITES(
             "a member misses new buckets", MissedBucketsKeepPromises.class, CatalogueMutants.DropsUnorderedWrites::new),
+    FORGETS_SAVED_WRITES_AFTER_LOSS(
+            "a member misses new buckets + WIPE_ONCE + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + 8 seconds",
+            MissedBucketsKeepPromises.class,
+            () -> new LossMutants.ForgetsKeysAfterLoss(UnorderedWrites.BUCKET::equals, 0)),
     POD_KEEPS_UNWANTED_JOINS("scaling is interrupted", PodsFollowTheirSize.class, PodMutants.KeepsUnwantedJoins::new),
     POD_SHRINKS_WITHOUT_SIZE(
             "pods are scaled by a flaky API", PodsFollowTheirSize.class, PodMutants.ShrinksWithoutSize::new),

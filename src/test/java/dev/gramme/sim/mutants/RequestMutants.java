@@ -47,45 +47,6 @@ final class RequestMutants {
         }
     }
 
-    /** A node drops the gets that have waited for the end of a pause. */
-    static final class DropsGetsAfterPause extends KnowsNodes {
-        private final Map<NodeId, Long> lastNanos = new HashMap<>();
-        private final Map<NodeId, Long> resumedNanos = new HashMap<>();
-
-        @Override
-        public Event event(NodeId self, Event event) {
-            long now = node(self).cluster().timeline().nowNanos();
-            if (lastNanos.put(self, now) instanceof Long last && now - last > 600 * Timeline.MILLI) {
-                resumedNanos.put(self, now);
-            }
-            return event instanceof DataEvent.Get && resumedNanos.getOrDefault(self, -1L) == now
-                    ? new DataEvent.Tick()
-                    : event;
-        }
-    }
-
-    /** A node drops gets while its own disk is slow, although the other replicas could answer. */
-    static final class DropsGetsAtSlowDisk extends KnowsNodes {
-        @Override
-        public Event event(NodeId self, Event event) {
-            return event instanceof DataEvent.Get && node(self).disk().lags() ? new DataEvent.Tick() : event;
-        }
-    }
-
-    /** An owner drops puts while its own disk is slow, although their deadlines leave time to wait for it. */
-    static final class DropsPutsAtSlowDisk extends KnowsNodes {
-        @Override
-        public Event event(NodeId self, Event event) {
-            SimNode node = node(self);
-            boolean isDropped = event instanceof DataEvent.Put put
-                    && node.disk().lags()
-                    && node.process()
-                            .topology()
-                            .owns(self, node.cluster().partitionOf(put.command().key()));
-            return isDropped ? new DataEvent.Tick() : event;
-        }
-    }
-
     /** A coordinator ignores the replicas that take longer than 150 ms to store a put. */
     static final class IgnoresSlowReplicas extends KnowsNodes {
         private final Map<List<?>, Long> sentNanos = new HashMap<>();

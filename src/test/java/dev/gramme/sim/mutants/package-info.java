@@ -6,6 +6,7 @@
  * <caption>Mutants by what they break</caption>
  * <tr><th>class</th><th>rules that its mutants break</th></tr>
  * <tr><td>{@link RequestMutants}</td><td>requests and answers mean what they say</td></tr>
+ * <tr><td>{@link RecoveryMutants}</td><td>requests succeed whenever enough nodes can serve them</td></tr>
  * <tr><td>{@link ReplicaMutants}</td><td>replicas merge whole states, and hints reach their
  *     owners</td></tr>
  * <tr><td>{@link DiskMutants}</td><td>acknowledged data is on the disk, and a node knows what it
