@@ -44,6 +44,9 @@ public final class SimNode implements SimNetwork.Host {
     private SimDotSource dots;
     private @Nullable NodeProcess process;
     private boolean stoppedCleanly = true;
+    /** Whether a clean stop has left the actors on the disk, with or without a ring. An empty disk has none. */
+    private boolean hasSavedActors;
+
     private boolean hasDiskImage;
     /** Null unless the snapshot was taken after a clean stop. */
     private @Nullable SimDotSource dotsOfSnapshot;
@@ -179,7 +182,7 @@ public final class SimNode implements SimNetwork.Host {
         if (process != null || isUnmounted || cluster.pool().isDestroyed(id)) {
             return;
         }
-        if (stoppedCleanly && topologyFile.content() != null) {
+        if (hasSavedActors || (stoppedCleanly && topologyFile.content() != null)) {
             dots.suspend(clock.now().wallMillis());
         } else if (!stoppedCleanly) {
             switch (cluster.tampering().actorsAfterCrash()) {
@@ -191,6 +194,7 @@ public final class SimNode implements SimNetwork.Host {
         boolean mayHaveLostWrites =
                 !stoppedCleanly && cluster.history().losses().maxUnsyncedNanos() > 0;
         stoppedCleanly = false;
+        hasSavedActors = false;
         clock.processStarted(random.between(-Timeline.SECOND, 1_000 * Timeline.SECOND));
         note("starts");
         process = new NodeProcess(this, random.next(), hasSeeds);
@@ -242,6 +246,7 @@ public final class SimNode implements SimNetwork.Host {
         note("is stopped cleanly");
         end();
         stoppedCleanly = disk.close();
+        hasSavedActors = stoppedCleanly;
         dots.close(clock.now().wallMillis());
         afterStop();
     }
@@ -278,6 +283,7 @@ public final class SimNode implements SimNetwork.Host {
         dots.startAsNewActors();
         catalogueFile.restore(new TreeMap<>());
         stoppedCleanly = true;
+        hasSavedActors = false;
     }
 
     /** Crashes the process and deletes its hints. */
@@ -289,19 +295,15 @@ public final class SimNode implements SimNetwork.Host {
 
     /** Takes the snapshot for {@link #rollBackDisk}. */
     public void snapshotDisk() {
-        dotsOfSnapshot = process == null && stoppedCleanly ? dots.copy() : null;
-        takeSnapshot();
+        dotsOfSnapshot = hasSavedActors ? dots.copy() : null;
+        disk.takeSnapshot();
+        topologyOfSnapshot = topologyFile.content();
+        bucketsOfSnapshot = catalogueFile.durable();
     }
 
     /** Returns null if there is no snapshot, or it has no ring. */
     public @Nullable PersistedTopology topologyOfSnapshot() {
         return topologyOfSnapshot;
-    }
-
-    private void takeSnapshot() {
-        disk.takeSnapshot();
-        topologyOfSnapshot = topologyFile.content();
-        bucketsOfSnapshot = catalogueFile.durable();
     }
 
     /**
@@ -322,6 +324,7 @@ public final class SimNode implements SimNetwork.Host {
         putBackSnapshot(witnesses);
         if (dotsOfSnapshot != null) {
             dots = dotsOfSnapshot.copy();
+            hasSavedActors = true;
         }
     }
 
@@ -351,7 +354,7 @@ public final class SimNode implements SimNetwork.Host {
         stopCleanly();
         hasDiskImage = process == null && stoppedCleanly;
         if (hasDiskImage) {
-            takeSnapshot();
+            snapshotDisk();
         }
     }
 
@@ -399,6 +402,7 @@ public final class SimNode implements SimNetwork.Host {
         cluster.history().losses().record(id, loss, cluster.timeline().nowNanos(), held);
         dots.startAsNewActors();
         stoppedCleanly = true;
+        hasSavedActors = false;
     }
 
     public void pause() {
