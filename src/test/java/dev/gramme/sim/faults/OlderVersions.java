@@ -10,6 +10,7 @@ import dev.gramme.protocol.compat.OlderCatalogue;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.cluster.DiskEpoch;
 import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.scenario.Feature;
 import dev.gramme.sim.scenario.Scenario;
 import dev.gramme.sim.scenario.Swarm;
 import java.util.ArrayList;
@@ -38,13 +39,15 @@ public final class OlderVersions {
     public OlderVersions(Scenario scenario, List<NodeId> nodes, Randomness dice) {
         this.isMixed = scenario.has(Fault.ROLLING_UPGRADE);
         if (isMixed) {
-            List<Integer> able = RELEASED.stream()
-                    .filter(format -> format >= Swarm.oldestFormatFor(scenario))
-                    .toList();
-            List<Integer> inUse = able.subList(dice.below(able.size()), able.size());
+            int oldest = scenario.has(Feature.FORMAT_15) ? 15 : dice.pick(since(Swarm.oldestFormatFor(scenario)));
+            List<Integer> inUse = since(oldest);
             nodes.stream().filter(node -> dice.chance(0.6)).forEach(node -> formats.put(node, dice.pick(inUse)));
             formats.put(dice.pick(nodes), inUse.getFirst());
         }
+    }
+
+    private static List<Integer> since(int oldest) {
+        return RELEASED.stream().filter(format -> format >= oldest).toList();
     }
 
     public int formatOf(NodeId node) {

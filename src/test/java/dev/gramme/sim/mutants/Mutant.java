@@ -566,6 +566,10 @@ enum Mutant {
             "indexes + LATE_WITNESS + FEW_PARTITIONS + NO_BACKUPS",
             IndexesEqualTheirValues.class,
             LossMutants.RestoresNoEntries::new),
+    RESTORES_NO_ENTRIES_AFTER_UPGRADE(
+            "indexes + ROLLING_UPGRADE + FORMAT_15 + WIPE_ONCE + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS + 8 seconds",
+            IndexesEqualTheirValues.class,
+            LossMutants.RestoresNoEntries::new),
     FORGETS_WRITES_OF_ONE_COPY(
             "a flapping fallback - FLAPPING + WIPE_ONCE + 8 seconds + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             AcknowledgedWritesSurvive.class,

@@ -3,7 +3,7 @@ package dev.gramme.sim.scenario;
 import java.util.List;
 import java.util.Set;
 
-/** Something that a scenario can have in addition to its faults and its {@link Workload}. Any seed can draw any. */
+/** Something that a scenario can have in addition to its faults and its {@link Workload}. {@link Swarm} draws them. */
 public enum Feature {
     /** Most keys are not in memory, so that events wait for {@link dev.gramme.sim.cluster.SlowReads}. */
     SLOW_READS,
@@ -52,7 +52,9 @@ public enum Feature {
     /** After the clients have stopped, an hour passes and then a day, so that timers fire by themselves. */
     IDLE_DAY,
     /** One bucket has a change stream. */
-    STREAMS;
+    STREAMS,
+    /** In a rolling upgrade, the oldest members have message format 15, whatever the rest needs. No seed draws this. */
+    FORMAT_15;
 
     /** These make a run cheaper, whereas all others add something to it. */
     public static final List<Feature> SAVINGS = List.of(RARE_TICKS, FEW_PARTITIONS, FEW_CLIENTS, NO_BACKUPS);
