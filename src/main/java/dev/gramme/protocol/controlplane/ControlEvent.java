@@ -50,8 +50,8 @@ public sealed interface ControlEvent extends Event {
     record LearnBuckets(long request, List<BucketProperties> buckets) implements ControlEvent {}
 
     /**
-     * The write of the {@link ControlEffect.PublishBuckets} with this {@code version} has ended. If the disk has refused
-     * it, this follows again after each retry.
+     * The write of the {@link ControlEffect.PublishBuckets} with this {@code version} has ended. If the disk has
+     * refused it, this follows again after each retry.
      */
     record BucketsSaved(long version, boolean isSaved) implements ControlEvent {}
 

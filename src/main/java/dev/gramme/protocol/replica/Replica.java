@@ -282,8 +282,8 @@ public final class Replica implements LocalReplica {
             return fences.fence(partition);
         }
         // A client's write is new, whatever fence this node has heard of. But it is merged with any hints of the key,
-        // and the result then carries their fence.
-        // Before the first promise, save the memory for an entry. A missed purge spares this version anyway.
+        // and the result then carries their fence. Before the first promise, save the memory for an entry: after a
+        // missed purge, the node keeps the versions that it has minted since its start anyway.
         if (!fences.promisedFence(partition).isNone()) {
             hints.recordFence(partition, target.key(), PurgeFence.HIGHEST);
         }

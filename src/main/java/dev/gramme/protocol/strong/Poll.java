@@ -49,6 +49,9 @@ final class Poll {
     /** The owners whose latest request was a delta. */
     private final Set<NodeId> sentDelta = new TreeSet<>();
 
+    /** The owners that have not voted since their latest request. */
+    private final Set<NodeId> unanswered = new TreeSet<>();
+
     /** The merge of this node's state with those in the granted votes, in which the highest accepted ballot wins. */
     private VersionSet latest;
 
@@ -100,6 +103,7 @@ final class Poll {
             if (!isAsked.test(owner)) {
                 continue;
             }
+            unanswered.add(owner);
             if (brief != null && view.understands(owner, Formats.DELTAS)) {
                 sentDelta.add(owner);
                 event.out().send(owner, brief, deadlineNanos);
@@ -122,10 +126,15 @@ final class Poll {
         send(owner -> isAwaited(owner) || mayHaveRecovered(owner, event), largeStateByName(), deadlineNanos, event);
     }
 
-    /** Asks the owners that have refused again, if the poll is stuck. */
+    /**
+     * Asks the owners that have refused again, if the poll is stuck. Each request may make an owner fetch a large
+     * state, so it gets only one of those at a time.
+     */
     void repeatToRefusing(long deadlineNanos, EventContext event) {
-        if (isRepeated && !refusing.isEmpty()) {
-            send(owner -> mayHaveRecovered(owner, event), largeStateByName(), deadlineNanos, event);
+        Predicate<NodeId> isAsked =
+                owner -> mayHaveRecovered(owner, event) && (largeState() == null || !unanswered.contains(owner));
+        if (isRepeated && refusing.keySet().stream().anyMatch(isAsked)) {
+            send(isAsked, largeStateByName(), deadlineNanos, event);
         }
     }
 
@@ -180,6 +189,7 @@ final class Poll {
     }
 
     void unreachable(NodeId owner) {
+        unanswered.remove(owner);
         if (!granted.contains(owner)) {
             refusing.putIfAbsent(owner, "can't be reached");
             isOnlyFull = false;
@@ -194,6 +204,7 @@ final class Poll {
         if (granted.contains(owner) || (vote.isGranted() && !vote.ballot().equals(ballot))) {
             return;
         }
+        unanswered.remove(owner);
         if (vote.isOutbid()) {
             if (vote.ballot().isAbove(ballot)) {
                 outbidBy = outbidBy.max(vote.ballot());

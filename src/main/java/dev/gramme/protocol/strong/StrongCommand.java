@@ -321,8 +321,7 @@ final class StrongCommand extends Operation {
                     1, Majority.of(event.cluster().view(), partition).size(), failed.detail());
         }
         // No poll is won without this node's vote, so the other owners may succeed where it has failed, as when its
-        // disk
-        // has just become full. An overloaded key, however, would only get a rival proposer.
+        // disk has just become full. An overloaded key, however, would only get a rival proposer.
         if (failed.failure() == Failure.UNAVAILABLE || failed.failure() == Failure.STORAGE_FULL) {
             ForwardedCommand.failedHere(request, outcome, beganNanos, event, context);
         } else {

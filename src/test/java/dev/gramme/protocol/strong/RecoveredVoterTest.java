@@ -8,6 +8,9 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,5 +57,16 @@ class RecoveredVoterTest {
         long request = send("third");
 
         assertThat(cluster.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
+    }
+
+    @Test
+    void new_writes_offer_a_large_state_only_once_until_the_owner_has_voted() {
+        sendWhileVoterFails("x".repeat(100_000));
+        List<Message> unanswered = new ArrayList<>();
+        cluster.lost = cluster.lost.or(flight -> flight.to().equals(voter) && unanswered.add(flight.message()));
+
+        List.of("third", "fourth", "fifth").forEach(this::send);
+
+        assertThat(unanswered).hasSize(1);
     }
 }

@@ -40,7 +40,7 @@ public enum Excuse {
     TIME_UNCONFIRMED,
     /** A page may omit a strong key whose delete is undecided. */
     UNDECIDED_DELETE,
-    /** A result that the key no longer holds is lost if its proposer crashes or times out. */
+    /** A result that the key no longer holds is lost if its proposer fails or times out. */
     RESULT_LOST_WITH_PROPOSER,
     /** A write replaces the values that its coordinator considers expired. */
     REPLACED_AS_EXPIRED,

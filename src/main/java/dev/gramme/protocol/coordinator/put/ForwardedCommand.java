@@ -122,8 +122,8 @@ public final class ForwardedCommand extends Operation {
     }
 
     /**
-     * Ends a command for a strong key that this node has failed to decide. If the command began here and another owner
-     * may do better, it goes on to the other owners, and never returns to this node. A peer does that itself.
+     * Passes a command for a strong key that this node has failed to decide on to the other owners, if there is time.
+     * It never returns to this node. A peer that has forwarded the command gets the outcome, and tries them itself.
      *
      * @param outcome a failure, or an unknown outcome if the command may have been proposed
      * @param beganNanos when the command began here
