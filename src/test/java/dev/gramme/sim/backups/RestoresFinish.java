@@ -48,7 +48,7 @@ public final class RestoresFinish {
 
     /** Repeats the restores that have failed. Call it when the faults have healed and dead members are removed. */
     public List<String> await() {
-        BooleanSupplier hasTime = cluster.distantPages().timeout(SimRestoreRun.scaled(FINISH_NANOS, cluster));
+        BooleanSupplier hasTime = cluster.transferProgress().timeout(SimRestoreRun.scaled(FINISH_NANOS, cluster));
         while (restores.stream().anyMatch(Restore::isOpen) && hasTime.getAsBoolean()) {
             restores.stream().filter(Restore::isDue).forEach(restore -> restore.run(Timeline.MILLI));
             timeline.runUntil(timeline.nowNanos() + STEP_NANOS);

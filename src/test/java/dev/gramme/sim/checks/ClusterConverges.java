@@ -81,7 +81,7 @@ public final class ClusterConverges {
                 + cluster.network().conditions().addedRoundTripNanos();
         long limitNanos = LIMIT_NANOS + ROUND_TRIPS_PER_PARTITION * cluster.partitions() * roundTripNanos;
         long startNanos = timeline.nowNanos();
-        BooleanSupplier hasTime = cluster.distantPages().timeout(limitNanos);
+        BooleanSupplier hasTime = cluster.transferProgress().timeout(limitNanos);
         List<String> remaining = check.get();
         while (!remaining.isEmpty() && hasTime.getAsBoolean()) {
             operator.run();

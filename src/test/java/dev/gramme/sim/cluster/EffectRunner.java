@@ -258,7 +258,6 @@ final class EffectRunner {
         cluster.votes().sent(node.id(), to, message);
         cluster.rollbacks().sent(node.id(), to, message);
         cluster.ringChangeRules().sent(node.id(), to, message);
-        cluster.distantPages().sent(node.id(), to, message);
         cluster.transferProgress().sent(node.id(), to, message);
     }
 

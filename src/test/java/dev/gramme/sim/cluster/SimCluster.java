@@ -109,7 +109,6 @@ public final class SimCluster {
     private final boolean purging;
     private final Map<MetricEvent, Long> metricEvents = new EnumMap<>(MetricEvent.class);
     private final Map<RareCase, Long> rareCases = new EnumMap<>(RareCase.class);
-    private final DistantPages distantPages = new DistantPages(this);
     private final SettledRings rings = new SettledRings(this);
     private final AcknowledgementsAreDurable acknowledgements = new AcknowledgementsAreDurable(this);
     private final TimeFollowsMajority times = new TimeFollowsMajority(this);
@@ -119,7 +118,7 @@ public final class SimCluster {
     private final WritesStayReadable readability = new WritesStayReadable(this);
     private final RingChangesFollowRules ringChangeRules = new RingChangesFollowRules(this);
     private final BackgroundWorkIsAdmitted admittedWork = new BackgroundWorkIsAdmitted(timeline);
-    private final TransferProgress transferProgress = new TransferProgress(timeline);
+    private final TransferProgress transferProgress = new TransferProgress(this);
     private final ClustersStayApart separation = new ClustersStayApart(timeline);
     private final IdempotencyKeysNameOneWrite idempotencyKeys = new IdempotencyKeysNameOneWrite(timeline);
     private final CachedStatesAreCurrent cachedStates = new CachedStatesAreCurrent(timeline);
@@ -311,10 +310,6 @@ public final class SimCluster {
 
     public Scenario scenario() {
         return scenario;
-    }
-
-    public DistantPages distantPages() {
-        return distantPages;
     }
 
     public TransferProgress transferProgress() {

@@ -56,7 +56,7 @@ public final class ReplicaChanges {
         int limitsPerStep = cluster.sites().areApart() ? 4 : 2;
         boolean isSlow = cluster.scenario().has(Feature.SMALL_PAGES);
         BooleanSupplier hasTime = cluster.transferProgress()
-                .extend(cluster.distantPages().timeout(LIMIT_NANOS * (isSlow ? limitsPerStep * (wanted - step) : 1)));
+                .timeoutUnderLoad(LIMIT_NANOS * (isSlow ? limitsPerStep * (wanted - step) : 1));
         while (step < wanted && hasTime.getAsBoolean()) {
             ringChanges.removeAllDestroyed();
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);

@@ -250,7 +250,7 @@ public final class RingChangeInjector {
 
     /** Runs the healed cluster until no destroyed member is left in the ring, or for a minute. */
     public void awaitRemovals() {
-        BooleanSupplier hasTime = cluster.distantPages().timeout(60 * Timeline.SECOND);
+        BooleanSupplier hasTime = cluster.transferProgress().timeout(60 * Timeline.SECOND);
         while (hasTime.getAsBoolean() && cluster.pool().destroyed().stream().anyMatch(this::isStillNeeded)) {
             removeAllDestroyed();
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);

@@ -94,9 +94,7 @@ final class InterruptedScaling {
     }
 
     private void await(BooleanSupplier condition, BooleanSupplier isExcused, String finding) {
-        long endNanos = cluster.timeline().nowNanos() + LIMIT_NANOS;
-        BooleanSupplier hasTime =
-                cluster.transferProgress().extend(() -> cluster.timeline().nowNanos() <= endNanos);
+        BooleanSupplier hasTime = cluster.transferProgress().timeoutUnderLoad(LIMIT_NANOS);
         while (checker.findings().isEmpty() && !condition.getAsBoolean()) {
             pass(2);
             if (!hasTime.getAsBoolean()) {

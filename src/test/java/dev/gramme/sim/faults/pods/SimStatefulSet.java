@@ -249,8 +249,7 @@ public final class SimStatefulSet {
         outageEndNanos = 0;
         maxStalenessNanos = 0;
         isHealed = true;
-        BooleanSupplier hasTime = cluster.transferProgress()
-                .extend(cluster.distantPages().timeout(MAX_SETTLING_SECONDS * Timeline.SECOND));
+        BooleanSupplier hasTime = cluster.transferProgress().timeoutUnderLoad(MAX_SETTLING_SECONDS * Timeline.SECOND);
         while (hasTime.getAsBoolean() && !isSettled()) {
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
             if (isLeaveStalled) {
