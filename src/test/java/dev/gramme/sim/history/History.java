@@ -167,6 +167,24 @@ public final class History {
     }
 
     /**
+     * Returns whether a write is the other one or has replaced it, directly or through writes without a context. A
+     * retry of those reads again, so it may replace more than its earlier versions had when somebody saw them.
+     */
+    public boolean replaces(Write later, Write earlier) {
+        if (later == earlier || later.hasSeen(earlier)) {
+            return true;
+        }
+        List<Write> chain = new ArrayList<>(List.of(later));
+        for (int i = 0; i < chain.size(); i++) {
+            chain.get(i).seen().writes().stream()
+                    .mapToObj(writes::get)
+                    .filter(seen -> seen.hasReadAgain() && !chain.contains(seen))
+                    .forEachOrdered(chain::add);
+        }
+        return chain.stream().anyMatch(link -> link.hasSeen(earlier));
+    }
+
+    /**
      * Returns whether this write may have been replaced up to this time because it had expired. A new write replaces
      * expired siblings even if its writer has not seen them. The same holds if a later write expired whose writer had
      * seen this one. Last-write-wins buckets have no such rule.
@@ -175,7 +193,7 @@ public final class History {
         return !Bucket.isLastWriteWins(write.key())
                 && writes.stream()
                         .filter(later -> later.ttlSeconds() > 0 && later.key().equals(write.key()))
-                        .filter(later -> later == write || later.hasSeen(write))
+                        .filter(later -> replaces(later, write))
                         .anyMatch(later -> isFollowedAfterExpiry(later, untilNanos));
     }
 

@@ -201,6 +201,11 @@ public final class Write {
         return seen.writes().get(earlier.number);
     }
 
+    /** Returns whether several attempts have each read what they replace. */
+    boolean hasReadAgain() {
+        return foundContexts.size() > 1;
+    }
+
     @Override
     public String toString() {
         return name() + (delete ? " (delete by " : " (put by ") + client + ")";

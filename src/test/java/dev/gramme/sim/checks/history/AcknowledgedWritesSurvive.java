@@ -58,8 +58,7 @@ public final class AcknowledgedWritesSurvive implements Checker {
         List<Version> last = new ArrayList<>(finalState.merged().siblings());
         last.addAll(history.purgedStates().versions(finalState.key(), Long.MAX_VALUE));
         for (Version each : last) {
-            Write holder = history.writeOf(each);
-            if (holder == write || holder.hasSeen(write)) {
+            if (history.replaces(history.writeOf(each), write)) {
                 return true;
             }
             if (finalState.lastWriteWins() && isLater(each, write, history)) {

@@ -42,7 +42,7 @@ public final class StrictListingsSeeWrites implements Checker {
                 || history.writes().stream()
                         .filter(later -> later.delete() || later.ttlSeconds() > 0)
                         .filter(later -> later.key().equals(put.key()))
-                        .filter(later -> later.hasSeen(put) || Bucket.isLastWriteWins(put.key()))
+                        .filter(later -> history.replaces(later, put) || Bucket.isLastWriteWins(put.key()))
                         .anyMatch(later -> later.attempts().stream()
                                 .anyMatch(attempt -> attempt.invokedNanos() <= page.answeredNanos()));
     }

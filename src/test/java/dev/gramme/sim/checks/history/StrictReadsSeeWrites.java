@@ -69,14 +69,13 @@ public final class StrictReadsSeeWrites implements Checker {
 
     private static boolean shows(Read read, GetOutcome.Read answer, Write write, History history) {
         List<Version> purged = history.purgedStates().versions(read.key(), read.answeredNanos());
-        if (purged.stream().map(history::writeOf).anyMatch(last -> last == write || last.hasSeen(write))
+        if (purged.stream().map(history::writeOf).anyMatch(last -> history.replaces(last, write))
                 || (Bucket.isLastWriteWins(write.key())
                         && purged.stream().anyMatch(last -> AcknowledgedWritesSurvive.isLater(last, write, history)))) {
             return true;
         }
         for (Version sibling : answer.versions().siblings()) {
-            Write shown = history.writeOf(sibling);
-            if (shown == write || shown.hasSeen(write)) {
+            if (history.replaces(history.writeOf(sibling), write)) {
                 return true;
             }
             // Only last-write-wins buckets drop writes that nobody has seen. In the other bucket
