@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -77,6 +78,8 @@ public final class BackupJob {
     private final BackedUpBuckets buckets = new BackedUpBuckets();
     /** Why nodes did not answer, by their ids. */
     private final Map<String, String> absences = new TreeMap<>();
+    /** These don't count as unanswered members: the nodes' fences allow for them, and strong keys need only owners. */
+    private final Set<String> unreadOutsiders = new TreeSet<>();
     /** The sizes of the new files, by their names. */
     private final Map<String, Long> created = new TreeMap<>();
 
@@ -299,6 +302,7 @@ public final class BackupJob {
         members = found;
         overview = found.overview();
         absences.putAll(found.absences());
+        unreadOutsiders.addAll(found.unreadOutsiders());
         buckets.add(found.sources());
     }
 
@@ -390,9 +394,8 @@ public final class BackupJob {
         manifest.content().warnings().forEach(warning -> System.err.println("gramme: " + warning));
     }
 
-    private List<String> warnings(ParallelBackup backup) {
-        List<String> warnings = new ArrayList<>(backup.warnings());
-        buckets.warning().ifPresent(warnings::add);
+    private List<String> warningsAboutUnreadNodes(ParallelBackup backup) {
+        List<String> warnings = new ArrayList<>();
         List<String> incomplete = backup.members(PartitionRead::incomplete);
         SortedMap<String, String> silent = new TreeMap<>(absences);
         silent.keySet().retainAll(incomplete);
@@ -409,6 +412,17 @@ public final class BackupJob {
                     + " Back up again when all members answer, because after the next purge, a restore of this one"
                     + " into the same cluster needs --return-deleted");
         }
+        for (String node : unreadOutsiders) {
+            warnings.add(node + " is outside the ring and was not read. If it has left or was joining, and has not"
+                    + " handed off all its writes, those may be missing from this backup");
+        }
+        return warnings;
+    }
+
+    private List<String> warnings(ParallelBackup backup) {
+        List<String> warnings = new ArrayList<>(backup.warnings());
+        buckets.warning().ifPresent(warnings::add);
+        warnings.addAll(warningsAboutUnreadNodes(backup));
         BitSet missing = backup.missing(wanted);
         if (!missing.isEmpty()) {
             warnings.add("partitions " + missing

@@ -64,6 +64,7 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
         choice.absent().stream()
                 .filter(choice.ring()::isEvicted)
                 .forEach(evicted -> absences.putIfAbsent(evicted.name(), "it is evicted"));
+        members.skipped().forEach(outsider -> absences.putIfAbsent(outsider, "it is down"));
         sources.removeIf(source -> !choice.members().contains(source.nodeId()));
         if (sources.isEmpty()) {
             throw new RestClient.RequestFailedException(
@@ -122,6 +123,18 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
 
     private static RingMember member(NodeId id) {
         return new RingMember(id, "", RingMember.DEFAULT_WEIGHT);
+    }
+
+    /**
+     * Returns the known nodes outside the ring that can't be read. One that has left, or whose join was cancelled or
+     * superseded, may still hold the only copy of a sloppy write.
+     */
+    List<String> unreadOutsiders() {
+        return Stream.concat(
+                        absences.keySet().stream(),
+                        choice.refused().keySet().stream().map(NodeId::name))
+                .filter(node -> choice.absent().stream().map(NodeId::name).noneMatch(node::equals))
+                .toList();
     }
 
     /** Returns the cluster's name, id and settings. */

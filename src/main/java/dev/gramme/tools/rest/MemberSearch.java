@@ -33,6 +33,7 @@ final class MemberSearch {
     private final Map<String, NodeProbe> probes = new HashMap<>();
     private final SortedMap<String, MemberAddress> found = new TreeMap<>();
     private final SortedMap<String, String> absent = new TreeMap<>();
+    private final SortedSet<String> skipped = new TreeSet<>();
     private final SortedSet<String> unidentified = new TreeSet<>();
 
     MemberSearch(RestClient given, Predicate<Member> isWanted) {
@@ -49,7 +50,8 @@ final class MemberSearch {
             System.err.println("gramme: the advertised addresses of " + String.join(", ", unidentified)
                     + " are used unchecked, because versions before 0.6 can't identify a node. Upgrade all members");
         }
-        return new RingMembers(List.copyOf(found.values()), absent);
+        skipped.removeAll(found.keySet());
+        return new RingMembers(List.copyOf(found.values()), absent, skipped);
     }
 
     /** The first node may be cut off, and not know the members that have started since. */
@@ -69,10 +71,12 @@ final class MemberSearch {
     private void searchWith(RestClient witness) {
         List<Member> identifiable = new ArrayList<>();
         for (Member member : witness.get("/v1/cluster/members", Members.class).members()) {
-            if (!isWanted.test(member) || found.containsKey(member.id())) {
+            if (found.containsKey(member.id())) {
                 continue;
             }
-            if (member.http().isEmpty()) {
+            if (!isWanted.test(member)) {
+                skipped.add(member.id());
+            } else if (member.http().isEmpty()) {
                 absent.putIfAbsent(member.id(), "not heard since the node at --url started, so its address is unknown");
             } else if (Objects.toString(member.program(), "").matches("(0\\.[0-5]\\..*)?")) {
                 addUnchecked(member);

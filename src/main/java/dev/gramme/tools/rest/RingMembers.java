@@ -3,6 +3,7 @@ package dev.gramme.tools.rest;
 import dev.gramme.api.cluster.Member;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -12,8 +13,9 @@ import java.util.stream.Collectors;
  *
  * @param found in order of id; never empty. Use {@link RestClient#to} on the client that found them
  * @param absent the reason for each of the others, by id
+ * @param skipped the known nodes outside the ring that were not looked for
  */
-public record RingMembers(List<MemberAddress> found, SortedMap<String, String> absent) {
+public record RingMembers(List<MemberAddress> found, SortedMap<String, String> absent, SortedSet<String> skipped) {
     /** The advice that follows the names of absent members. */
     public static final String REMEDY = "If they are running, run the command where their --advertise-http addresses"
             + " lead to them (behind a port-forward: in a pod), or list a direct URL for each in --url";

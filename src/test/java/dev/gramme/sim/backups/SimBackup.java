@@ -1,7 +1,9 @@
 package dev.gramme.sim.backups;
 
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.PageFences;
@@ -42,6 +44,7 @@ public final class SimBackup {
     private final Consumer<SimBackup> done;
     private final long beganNanos;
     private final List<Catalogue> catalogues;
+    private final Map<Key, List<Dot>> heldOutside;
     private final SortedMap<Integer, Partition> partitions = new TreeMap<>();
 
     SimBackup(
@@ -60,6 +63,7 @@ public final class SimBackup {
         this.beganNanos = cluster.timeline().nowNanos();
         this.catalogues =
                 sources.members().stream().map(id -> nodes.get(id).catalogue()).toList();
+        this.heldOutside = cluster.completeBackups().heldOutside(sources);
     }
 
     void begin(Map<Integer, SimChain> previous) {
@@ -121,7 +125,13 @@ public final class SimBackup {
 
     MadeBackup result() {
         MadeBackup made = new MadeBackup(
-                beganNanos, sources.members(), new TreeMap<>(), new BitSet(), new MergedCatalogue(), catalogues);
+                beganNanos,
+                sources.members(),
+                heldOutside,
+                new TreeMap<>(),
+                new BitSet(),
+                new MergedCatalogue(),
+                catalogues);
         cluster.tampering()
                 .cataloguesToMerge(catalogues)
                 .forEach(each -> made.buckets().add(after -> MergedCatalogue.page(each, after)));

@@ -18,6 +18,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.backup.sources.BackupSources;
 import dev.gramme.sim.backups.MadeBackup;
 import dev.gramme.sim.backups.RestoredBackup;
 import dev.gramme.sim.cluster.NodeProcess;
@@ -41,7 +42,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Restores each backup that is called complete. It must have every write or delete that a majority of its owners had
  * acknowledged before the backup began, or a later state of that key. If no member is missing, that holds for every
- * acknowledged write. It must also have what any of its sources knew of the buckets, and no bucket of another cluster.
+ * acknowledged write, unless only unread nodes outside the ring had it. It must also have what any of its sources knew
+ * of the buckets, and no bucket of another cluster.
  */
 public final class CompleteBackupsHaveEverything extends LiveChecker {
     /**
@@ -103,6 +105,30 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
                         isStrong || hasMajorities ? ring.majority() : 0,
                         askedNanos,
                         nowNanos()));
+    }
+
+    /**
+     * Returns the writes that only nodes have now which are neither sources nor members. Such a node has left the ring,
+     * or its join was cancelled or superseded. A write that a majority of owners had acknowledged is never among them.
+     */
+    public Map<Key, List<Dot>> heldOutside(BackupSources sources) {
+        List<SimNode> inside = cluster.nodes().stream()
+                .filter(node -> sources.members().contains(node.id())
+                        || sources.absent().contains(node.id()))
+                .toList();
+        List<SimNode> outside =
+                cluster.nodes().stream().filter(node -> !inside.contains(node)).toList();
+        return byKey.values().stream()
+                .flatMap(List::stream)
+                .filter(write -> write.majority == 0 && isOnAny(outside, write) && !isOnAny(inside, write))
+                .collect(Collectors.groupingBy(
+                        Acknowledged::key, TreeMap::new, Collectors.mapping(Acknowledged::dot, Collectors.toList())));
+    }
+
+    private static boolean isOnAny(List<SimNode> nodes, Acknowledged write) {
+        return nodes.stream()
+                .anyMatch(node ->
+                        node.disk().visible().mergedState(write.key).context().covers(write.dot));
     }
 
     public void check(MadeBackup backup) {
@@ -174,6 +200,9 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
     private @Nullable Excuse excuse(MadeBackup backup, Acknowledged write) {
         if (isOnRemovedNodes(backup, write)) {
             return Excuse.COPIES_LOST;
+        }
+        if (backup.heldOutside().getOrDefault(write.key, List.of()).contains(write.dot)) {
+            return Excuse.HELD_OUTSIDE_RING;
         }
         Losses losses = cluster.history().losses();
         if (Bucket.isStrong(write.key) && losses.soundSinceNanos(write.key) > write.askedNanos) {

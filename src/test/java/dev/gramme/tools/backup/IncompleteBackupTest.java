@@ -141,8 +141,25 @@ class IncompleteBackupTest {
         node(1).others =
                 member("n2", node(2).url()) + member("n3", node(3).url()).replace("true", "false");
         hint(node(3), "x");
-        backUp(ExitStatus.OK);
+        assertThat(backUp(ExitStatus.OK).err()).doesNotContain("outside the ring");
         assertThat(last().keyCount()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"down", "silent", "on another ring"})
+    void a_node_outside_the_ring_is_named_if_it_cannot_be_read(String state) throws IOException {
+        nodes.forEach(node -> node.ringMembers = List.of("n1", "n2"));
+        String outsider = member("n3", node(3).url()).replace("true", "false");
+        hint(node(3), "x");
+        switch (state) {
+            case "down" -> outsider = outsider.replace("up", "down");
+            case "silent" -> node(3).close();
+            default -> node(3).ringMembers = List.of("n1", "n2", "n3");
+        }
+        node(1).others = member("n2", node(2).url()) + outsider;
+
+        assertThat(backUp(ExitStatus.OK).err()).containsOnlyOnce("n3 is outside the ring and was not read");
+        assertThat(last().isOfAllMembers()).isTrue();
     }
 
     @Test
