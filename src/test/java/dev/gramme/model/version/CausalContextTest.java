@@ -88,6 +88,19 @@ class CausalContextTest {
         }
     }
 
+    /** A write with a dot too many would replace a version that its client has not seen. */
+    @Test
+    void an_intersection_covers_exactly_the_dots_that_both_contexts_cover() {
+        for (long seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed);
+            CausalContext a = context(random);
+            CausalContext b = context(random);
+            Set<Dot> both = seen(a);
+            both.retainAll(seen(b));
+            assertEquals(both, seen(a.intersection(b)), a + " and " + b);
+        }
+    }
+
     @Test
     void the_same_counter_of_another_actor_is_another_context() {
         assertThat(CausalContext.of(new Dot(1, 5))).isNotEqualTo(CausalContext.of(new Dot(2, 5)));

@@ -134,8 +134,9 @@ class RefusedCopiesTest {
         assertThat(put(true)).isInstanceOf(PutOutcome.Indeterminate.class);
     }
 
-    @Test
-    void a_hint_that_the_coordinator_cannot_write_fills_no_place() {
+    @ParameterizedTest
+    @EnumSource(names = {"BROKEN_DISK", "REFUSING_LOG"})
+    void a_hint_that_the_coordinator_cannot_write_fills_no_place(Obstacle obstacle) {
         nodes.silentlyDown(owner);
         nodes.deliver(
                 coordinator,
@@ -145,7 +146,7 @@ class RefusedCopiesTest {
                         nodes.command(KEY, CausalContext.EMPTY, "v").withOptions(MiniCluster.options(0, 3, false, 800)),
                         PurgeFence.NONE,
                         0));
-        nodes.disks.get(fallback).hintsUnreadable = true;
+        obstruct(fallback, obstacle);
         nodes.pass(810);
 
         assertThat(nodes.count(MetricEvent.PUT_INDETERMINATE)).isOne();
