@@ -19,9 +19,10 @@ explained=$fixtures/explained.txt
 nodes=()
 
 # No program may find this machine's own cluster or AWS account. With CI set, a test that lacks a tool fails.
+# SeaweedFS prefers these credentials to its own, so they are those of S3Server.
 # shellcheck disable=SC2086
 unset ${!GRAMME_@} ${!AWS_@}
-export AWS_ACCESS_KEY_ID=dummy AWS_SECRET_ACCESS_KEY=dummy AWS_ENDPOINT_URL=http://127.0.0.1:1
+export AWS_ACCESS_KEY_ID=dummy AWS_SECRET_ACCESS_KEY=dummy-secret AWS_ENDPOINT_URL=http://127.0.0.1:1
 export AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null AWS_EC2_METADATA_DISABLED=true CI=true
 JAVA_HOME=$("$root/gramme" jdk)
 export JAVA_HOME PATH=$out/bin:$PATH
