@@ -78,6 +78,20 @@ class BackedUpTransactionsTest {
                 .noneMatch(status -> BackedUpTransactions.answersRetries(status, 1_000));
     }
 
+    /** Without its outcome, a retry would run the transaction a second time. */
+    @Test
+    void the_outcome_of_a_transaction_that_had_ended_is_restored() {
+        TransactionStatus status = new TransactionStatus(
+                TransactionStatus.State.ENDED, Bytes.utf8("digest"), new Dot(8, 1), List.of(), List.of());
+        Message.KeyState ended = state(DECIDED.key(), 3, 100, status.encode(1_000, 0));
+        BackupContents contents = new BackupContents(List.of(BANK));
+        contents.add(ended);
+
+        RestorePlan plan = new RestorePlan(contents, new KnownBuckets(List.of(), bucket -> false), List.of(), false);
+
+        assertThat(plan.route(List.of(ended), 1)).containsExactly(ended);
+    }
+
     @Test
     void a_skipped_bucket_gets_nothing_but_the_outcome_is_restored_with_a_warning() {
         RestorePlan plan = plan(state(ANN, 1, 100, PAID), true, "bank");
