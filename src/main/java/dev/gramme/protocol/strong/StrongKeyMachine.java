@@ -171,6 +171,8 @@ public final class StrongKeyMachine {
      * @param proposed receives the command's answer, and has those of its earlier proposals
      */
     PutOutcome carryOut(KeyCommand command, long dateMillis, ProposedAnswers proposed) {
+        // An earlier command of this proposal may have waited for longer than its value's time to live.
+        deleteIfExpired();
         return switch (command) {
             case GetCommand get -> read();
             case PutCommand put -> apply(put, dateMillis, proposed);

@@ -157,6 +157,17 @@ class StrongKeyMachineTest {
     }
 
     @Test
+    void a_lease_that_has_ended_while_it_waited_is_gone_for_the_next_command_of_its_round() {
+        StrongKeyMachine machine = machine(10);
+        Content lease = Content.value(Bytes.utf8("late"), "text/plain").withExpiry(START_MILLIS + 9_000);
+        machine.carryOut(command(new Action.Put(lease)));
+
+        PutOutcome read = machine.carryOut(new GetCommand(KEY, RequestOptions.DEFAULT));
+
+        assertTrue(((PutOutcome.Written) read).returnedValue().tombstone());
+    }
+
+    @Test
     void a_key_with_four_mebibytes_of_unsent_changes_takes_writes_again_after_a_trim() {
         bucket = bucket.withStream(new ChangeStream(true, 1, 5));
         Content large = Content.value(Bytes.of(new byte[1 << 20]), "");
