@@ -16,6 +16,8 @@ read -r release commit < <(awk -v own="${version%.*}" \
   '$2 ~ /^[0-9]+[.][0-9]+$/ && $2 != own "" && $(NF - 1) ~ /^[0-9a-f]+$/ { print $2, $(NF - 1); exit }' \
   "$root/docs/internals/formats.md")
 explained=$fixtures/explained.txt
+# An absolute path, because earlier parts change the working directory.
+samples=$(cd "${IMPORTS-$fixtures/imports}" && pwd)
 nodes=()
 
 # No program may find this machine's own cluster or AWS account. With CI set, a test that lacks a tool fails.
@@ -163,19 +165,20 @@ backups() {
 }
 
 imports() {
-  local age files=${IMPORTS-$fixtures/imports}
+  local age
   for age in old new; do
     start_node "$age"
-    in_version "$age" import "$files" "$out/$part/$age"
-    in_version "$age" export "$files" "$out/$part/$age"
+    in_version "$age" import "$samples" "$out/$part/$age"
+    in_version "$age" export "$samples" "$out/$part/$age"
     stop_nodes
   done
   compare old new
 }
 
-# Lists the results in two directories of Samples.java. The wording of messages may differ.
+# Compares two directories with results of Samples.java, and lists each result. The wording of messages may differ.
 compare() {
   local name
+  grep -rq --include '*.result' '^{' "$out/$part/$1" || fail "$out/$part/$1 has no exported data to compare."
   while read -r name; do
     if cmp -s "$out/$part/$1/$name" "$out/$part/$2/$name"; then echo "passed $2/$name"; else echo "FAILED $2/$name"; fi
   done < <(cd "$out/$part/$1" && find . -name '*.result' | cut -c 3- | sort) >>"$out/$part/results"

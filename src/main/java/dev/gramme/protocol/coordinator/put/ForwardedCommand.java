@@ -122,8 +122,8 @@ public final class ForwardedCommand extends Operation {
     }
 
     /**
-     * Passes a command for a strong key that this node has failed to decide on to the other owners, if there is time.
-     * It never returns to this node. A peer that has forwarded the command gets the outcome, and tries them itself.
+     * This node has failed to decide a command for a strong key. If there is time, the command goes to the other
+     * owners, and never returns here. If a peer has forwarded it, that peer gets the outcome and tries them itself.
      *
      * @param outcome a failure, or an unknown outcome if the command may have been proposed
      * @param beganNanos when the command began here
