@@ -21,6 +21,15 @@ public interface PurgeFences {
     PurgeFence fence(int partition);
 
     /**
+     * The fence of a command that this node forwards now. It is above the current one if this node has heard of a
+     * missed purge and can't react yet, as on a full disk. The current fence must stay low meanwhile, because it dates
+     * the replica. The command is newer than that purge, and a state that it brings along has a fence of its own.
+     */
+    default PurgeFence forwardingFence(int partition) {
+        return fence(partition);
+    }
+
+    /**
      * The fence that this node has promised: none of its hints is older. The promise is on the disk, or on its way
      * there. Messages that are made from hints bear this fence.
      */

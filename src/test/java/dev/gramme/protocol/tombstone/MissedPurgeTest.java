@@ -186,6 +186,8 @@ class MissedPurgeTest {
         owner.hearsOfPurge(PurgeFence.of(7));
         assertEquals(0, store.logEntries.size());
         assertEquals(0, store.timesMarkedIncomplete);
+        assertEquals(PurgeFence.NONE, owner.fences.fence(P), "the replica may still hold deleted values");
+        assertEquals(PurgeFence.of(7), owner.fences.forwardingFence(P));
 
         store.writable = true;
         owner.purge.tick(owner.event());

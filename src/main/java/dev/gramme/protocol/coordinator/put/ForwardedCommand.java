@@ -80,7 +80,7 @@ public final class ForwardedCommand extends Operation {
         super(
                 event.nextId(request.key().bucket()),
                 request.partition(),
-                event.cluster().purgeFences().fence(request.partition()));
+                event.cluster().purgeFences().forwardingFence(request.partition()));
         this.request = request;
         this.refusal = refusal;
         this.context = context;
