@@ -186,6 +186,7 @@ final class Hindrances {
         if (request.isStrict() && (request.isPut() || isAsked(node))) {
             boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
             addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
+            addIf(!isCurrent && !request.isLocal() && recoveries.mayAwaitCatalogue(node), node, Excuse.NODE_RETURNING);
         }
         if (request.isPut()) {
             addIf(mayLackFences(id, view.topology()), node, Excuse.COPY_INCOMPLETE);

@@ -20,6 +20,9 @@ public final class Recoveries {
     /** A node that hears from few others first doubts itself (Lifeguard's local health), and so needs longer. */
     public static final long MINORITY_DETECTION_NANOS = 9 * Timeline.SECOND;
 
+    /** How long a starting node waits for a member with the same catalogue, once its ring is confirmed. */
+    private static final long CATALOGUE_NANOS = 3 * Timeline.SECOND;
+
     /** A loop measures a pause from its last event, which may have been a tick half a second earlier. */
     private static final long IDLE_NANOS = 650 * Timeline.MILLI;
 
@@ -95,6 +98,22 @@ public final class Recoveries {
         return isCalmFor(node)
                 && reachesMajority(node)
                 && cluster.rings().settled().members().size() > 1;
+    }
+
+    /**
+     * Whether a node that has just started or joined may still be waiting for a member with the same catalogue, because
+     * buckets were withheld from it, or from all members that it reaches.
+     */
+    boolean mayAwaitCatalogue(SimNode node) {
+        long startedNanos = node.process().startedNanos();
+        boolean mayMatchNone = node.missedNews().hasMissedBucketSince(startedNanos)
+                || cluster.rings().settled().memberIds().stream()
+                        .filter(id -> !id.equals(node.id()) && cluster.network().isConnected(node.id(), id))
+                        .map(cluster::node)
+                        .filter(SimNode::isWorking)
+                        .allMatch(other -> other.missedNews().hasMissedBucketSince(startedNanos));
+        long returnedNanos = Math.max(absentNanos(node), cluster.undisturbedSinceNanos());
+        return mayMatchNone && isWithin(returnedNanos, DETECTION_NANOS + CATALOGUE_NANOS + farNanos());
     }
 
     private boolean reachesMajority(NodeId node) {

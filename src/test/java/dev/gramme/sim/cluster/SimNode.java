@@ -468,7 +468,9 @@ public final class SimNode implements SimNetwork.Host {
     public void receive(NodeId from, Message message) {
         boolean isLost =
                 message instanceof Message.DiskEpochs && cluster.timeline().nowNanos() < losesMarksUntilNanos;
-        if (process != null && !isLost && missedNews.filter(message) instanceof Message heard) {
+        if (process != null
+                && !isLost
+                && missedNews.filter(message, cluster.timeline().nowNanos()) instanceof Message heard) {
             process.receive(from, heard);
         }
     }

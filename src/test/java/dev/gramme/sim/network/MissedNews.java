@@ -22,6 +22,7 @@ public final class MissedNews {
     }
 
     private final Map<String, Set<Kind>> byPrefix = new TreeMap<>();
+    private long missedBucketNanos = Long.MIN_VALUE;
 
     /** Replaces what the node misses of the buckets with this prefix. */
     public void set(String prefix, Set<Kind> missed) {
@@ -32,14 +33,19 @@ public final class MissedNews {
         byPrefix.remove(prefix);
     }
 
+    /** Whether a message has arrived without some of its buckets since then. */
+    public boolean hasMissedBucketSince(long nanos) {
+        return missedBucketNanos >= nanos;
+    }
+
     /** Returns what arrives of a message, if anything. */
-    public @Nullable Message filter(Message message) {
+    public @Nullable Message filter(Message message, long nowNanos) {
         if (byPrefix.isEmpty()) {
             return message;
         }
         return switch (message) {
             case Message.ReplicaPut m when misses(Kind.PLAIN_WRITES, m.key().bucket()) -> null;
-            case Message.CataloguePage m -> without(Kind.CORRECTIONS, m);
+            case Message.CataloguePage m -> without(Kind.CORRECTIONS, m, nowNanos);
             case Message.Sync m
             when m.buckets() != null ->
                 new Message.Sync(
@@ -50,17 +56,20 @@ public final class MissedNews {
                         m.answersToFollow(),
                         m.gossip(),
                         m.ring(),
-                        without(Kind.GOSSIP, m.buckets()),
+                        without(Kind.GOSSIP, m.buckets(), nowNanos),
                         m.accessKeys(),
                         m.identityReport());
             default -> message;
         };
     }
 
-    private Message.CataloguePage without(Kind kind, Message.CataloguePage page) {
+    private Message.CataloguePage without(Kind kind, Message.CataloguePage page, long nowNanos) {
         List<BucketProperties> kept = page.buckets().stream()
                 .filter(each -> !misses(kind, each.bucket()))
                 .toList();
+        if (kept.size() < page.buckets().size()) {
+            missedBucketNanos = nowNanos;
+        }
         // Digests alone ask for a page, so two nodes would go on asking each other while the news is withheld.
         boolean isEmptied = kept.isEmpty() && !page.buckets().isEmpty();
         return new Message.CataloguePage(kept, isEmptied ? List.of() : page.segments());

@@ -1,0 +1,58 @@
+package dev.gramme.sim.availability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.sim.cluster.SimCluster;
+import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.cluster.Tampering;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.engine.Trace;
+import dev.gramme.sim.network.MissedNews;
+import dev.gramme.sim.scenario.Scenario;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class RecoveriesTest {
+    private final SimCluster cluster =
+            new SimCluster(Scenario.named("nodes join").withNodes(3, 3), 1, Tampering.NONE, new Trace(null));
+    private final Recoveries recoveries = new Recoveries(cluster);
+    private final SimNode starting = cluster.nodes().getFirst();
+    private final SimNode other = cluster.nodes().getLast();
+
+    @Test
+    void a_starting_node_that_misses_a_bucket_may_wait_for_the_catalogue_for_a_limited_time() {
+        restartWhileBucketIsWithheldFrom(starting);
+        assertThat(starting.process().view().isCurrent()).isFalse();
+        assertThat(recoveries.mayAwaitCatalogue(starting)).isTrue();
+
+        advance(6_000);
+        assertThat(starting.process().view().isCurrent()).isTrue();
+        assertThat(recoveries.mayAwaitCatalogue(starting)).isFalse();
+    }
+
+    @Test
+    void a_bucket_that_only_one_other_member_misses_excuses_no_wait() {
+        restartWhileBucketIsWithheldFrom(other);
+        assertThat(starting.process().view().isCurrent()).isTrue();
+        assertThat(recoveries.mayAwaitCatalogue(starting)).isFalse();
+    }
+
+    private void restartWhileBucketIsWithheldFrom(SimNode uninformed) {
+        List<SimNode> nodes = cluster.nodes();
+        nodes.forEach(SimNode::start);
+        advance(3_000);
+        uninformed.missedNews().set("news", Set.of(MissedNews.Kind.GOSSIP));
+        nodes.get(1).process().post(new ControlEvent.SetBucket(1, BucketProperties.defaults("news", 3)));
+        advance(500);
+        starting.stopCleanly();
+        starting.start();
+        advance(2_000);
+    }
+
+    private void advance(long millis) {
+        cluster.timeline().runUntil(cluster.timeline().nowNanos() + millis * Timeline.MILLI);
+    }
+}
