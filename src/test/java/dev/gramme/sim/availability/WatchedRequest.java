@@ -50,6 +50,7 @@ public final class WatchedRequest {
     private final Set<Long> messageIds = new HashSet<>();
     private final Set<NodeId> crowded = new HashSet<>();
     private final Set<NodeId> contacted = new HashSet<>();
+    private final LaterAttempts laterAttempts = new LaterAttempts();
     private long hopMillis;
     private boolean hasDamagedOwner;
     private boolean wasCalledInvalid;
@@ -105,6 +106,9 @@ public final class WatchedRequest {
         if (message instanceof Message.KeyRequest about && mayBeOwn(from, about)) {
             messageIds.add(about.id());
             contacted.add(to);
+            if (about instanceof Message.ReplicaPut put) {
+                laterAttempts.sent(from, to, put, cluster.timeline().nowNanos());
+            }
             if (about instanceof Message.CoordinatePut
                     && from.equals(asked.node())
                     && hindrances.forwardedTo().add(to)) {
@@ -236,7 +240,8 @@ public final class WatchedRequest {
         boolean mayTakeOver = owners().contains(asked.node()) || needsLastResorts;
         boolean isUnknown = outcome instanceof PutOutcome.Indeterminate
                 && !hindrances.forwardedTo().isEmpty();
-        if (isUnknown && request.mayBeInvalid() && mayTakeOver && worst.silentOwners() + worst.refusing() > 0) {
+        int silentOwners = count(owners(), node -> isSilent(node, needsLastResorts));
+        if (isUnknown && request.mayBeInvalid() && mayTakeOver && silentOwners + worst.refusing() > 0) {
             // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".
             return Excuse.WRITE_REFUSED;
         }
@@ -252,7 +257,8 @@ public final class WatchedRequest {
     private WorstCase worstCase(boolean needsLastResorts, long delayMillis) {
         Predicate<NodeId> isSilent = node -> isSilent(node, needsLastResorts);
         Collection<NodeId> tried = needsLastResorts && !request.options().strict() ? members : owners();
-        int silentOwners = count(owners(), isSilent);
+        int silentOwners =
+                count(owners(), node -> isSilent.test(node) && !(needsLastResorts && laterAttempts.includes(node)));
         long far = cluster.sites().roundTripMillis();
         return new WorstCase(
                 2 * hopMillis + (request.isLocal() && !cluster.scenario().has(Fault.CHANGE_ZONE) ? 0 : far),

@@ -8,7 +8,8 @@ package dev.gramme.sim.availability;
  * @param far what the protocol adds to its timeouts for other sites
  * @param delay how much longer the slowest node takes for which the request waits
  * @param silentOwners hindered owners that were asked and may not answer
- * @param silentOthers the same for other nodes, if they may be asked before the quorum is complete
+ * @param silentOthers the same for other nodes, if they may be asked before the quorum is complete, and for owners that
+ *     a put has asked {@linkplain LaterAttempts later}
  * @param refusing hindered nodes that answer at once
  */
 record WorstCase(long roundTrip, long far, long delay, int silentOwners, int silentOthers, int refusing) {

@@ -1,0 +1,55 @@
+package dev.gramme.sim.availability;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class LaterAttemptsTest {
+    private static final NodeId COORDINATOR = new NodeId("n1");
+    private static final NodeId A = new NodeId("n2");
+    private static final NodeId B = new NodeId("n3");
+
+    private final LaterAttempts later = new LaterAttempts();
+
+    @Test
+    void anOwnerThatWasPassedOverHasItsOwnTimeout() {
+        send(1, A, null, 0);
+        send(1, B, null, 400);
+        assertFalse(later.includes(A));
+        assertTrue(later.includes(B));
+    }
+
+    @Test
+    void anOwnerThatBecomesAFallbackHasItsOwnTimeout() {
+        send(1, A, null, 0);
+        send(1, B, null, 0);
+        send(2, B, A, 400);
+        assertTrue(later.includes(B));
+    }
+
+    @Test
+    void repeatsAndOtherPutsOfTheKeyAddNoTimeout() {
+        send(1, A, null, 0);
+        send(1, B, null, 0);
+        send(1, A, null, 50);
+        send(2, B, null, 100);
+        assertFalse(later.includes(A));
+        assertFalse(later.includes(B));
+    }
+
+    private void send(long id, NodeId to, @Nullable NodeId hintFor, long nowNanos) {
+        Key key = Key.of("carts", "one");
+        later.sent(
+                COORDINATOR,
+                to,
+                new Message.ReplicaPut(id, key, VersionSet.EMPTY, hintFor, PurgeFence.NONE, 0),
+                nowNanos);
+    }
+}
