@@ -4,6 +4,7 @@ import dev.gramme.model.document.DocumentLog;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.sim.engine.SimClock;
 import dev.gramme.sim.engine.Timeline;
@@ -83,6 +84,31 @@ public final class StoredDocuments {
                         && isUnsettledIn(answer.replicaState().context(), change, copies)
                 ? Excuse.UNINFORMED_WRITE
                 : lasting;
+    }
+
+    /**
+     * Returns whether a delete may have missed an element, because its client had only read an uninformed put's copy of
+     * it. Settling withdraws that copy in favour of the original, and only the put's entry in the log links the two. So
+     * the delete's node must have dropped that entry. It would have refused a put with such a context.
+     */
+    public boolean mayMissOriginal(DocumentChange delete, String item, long untilNanos) {
+        if (delete.kind() != Kind.DELETE) {
+            return false;
+        }
+        KeyMemory memory = forgetting.memoryOf(delete.write().key());
+        List<Dot> rewrites = documents.changesOf(delete.write().key()).stream()
+                .filter(put -> put.kept().contains(item) && delete.hasSeen(put))
+                .filter(put -> delete.write().contexts().stream()
+                        .anyMatch(read -> !read.covers(put.write().seen().context())))
+                .flatMap(put -> copiesOf(put, untilNanos).stream())
+                .filter(copy -> memory.logOf(copy.birth()).uninformed().contains(copy.dot()))
+                .map(Copy::dot)
+                .toList();
+        return copiesOf(delete, untilNanos).stream()
+                .map(copy -> memory.logOf(copy.birth()))
+                .anyMatch(log -> rewrites.stream()
+                        .anyMatch(put ->
+                                log.forgotten().covers(put) && !log.uninformed().contains(put)));
     }
 
     /** Returns whether an older member may have compared the put with the expired document that its client had read. */

@@ -79,6 +79,12 @@ public final class ListsKeepAppends implements Checker {
                             : mayBeHidden(append, named, copies))) {
                 excuse = Excuse.LIST_REWRITTEN;
             }
+            if (excuse == null
+                    && named.contains(append)
+                    && !log.contains(name)
+                    && mayBeHalfDeleted(name, read, history)) {
+                excuse = Excuse.MEMORY_EXCEEDED;
+            }
             if (excuse != null) {
                 any = excuse;
                 names.remove(name);
@@ -86,6 +92,12 @@ public final class ListsKeepAppends implements Checker {
             }
         }
         return any;
+    }
+
+    /** A copy of the list is never withdrawn, so a delete removes it even if it misses the name of an append. */
+    private static boolean mayBeHalfDeleted(String name, Read read, History history) {
+        return history.documents().changesOf(read.key()).stream()
+                .anyMatch(delete -> history.storedDocuments().mayMissOriginal(delete, name, read.answeredNanos()));
     }
 
     /** A copy goes only as a whole, so it keeps a removed append if it has another that stays, or was copied again. */

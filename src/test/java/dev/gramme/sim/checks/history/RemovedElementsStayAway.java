@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One of the {@link Rewrites} may add the elements again that it has kept. It may also miss one that it removes: of
  * a retried change, its node may know only an attempt that the client has not read. A removal may end with the version
- * that has it, if that expires.
+ * that has it, if that expires. A delete may miss an element of which its client had read a copy that is forgotten.
  */
 public final class RemovedElementsStayAway implements Checker {
     @Override
@@ -58,8 +58,14 @@ public final class RemovedElementsStayAway implements Checker {
         if (!adds.stream().allMatch(add -> isGone(item, add, exact, read))) {
             return rewrites.excuse(unexpired::contains);
         }
+        List<DocumentChange> complete = exact.stream()
+                .filter(removal -> !history.storedDocuments().mayMissOriginal(removal, item, read.answeredNanos()))
+                .toList();
+        if (!adds.stream().allMatch(add -> isGone(item, add, complete, read))) {
+            return Excuse.MEMORY_EXCEEDED;
+        }
         return rewrites.excuse(put -> put.kept().contains(item)
-                && (!isGone(item, put, exact, read)
+                && (!isGone(item, put, complete, read)
                         || RepeatedChanges.excuses(RemovedElementsStayAway.class, put, read, history)));
     }
 
