@@ -68,7 +68,7 @@
  * true, so a round may stop anywhere and be repeated. The tests' package {@code tombstone.model} has the full argument
  * and checks a model of the protocol against many seeds.
  *
- * <p>Two details go beyond that model:
+ * <p>Three details go beyond that model:
  *
  * <ul>
  *   <li>Owners promise before other members do, and a fallback refuses by its promised fence, not by its current one.
@@ -78,6 +78,9 @@
  *   <li>A node that does not own the partition adopts every higher fence that it hears of, without being asked: a fence
  *       exists only after all owners have confirmed. The model's nodes wait until they are asked, so this rests on the
  *       argument and on the simulator.
+ *   <li>An owner that has missed a purge forwards commands under the fence that it has heard of, even before the
+ *       quarantine ({@link dev.gramme.protocol.core.PurgeFences#forwardingFence}). A state that such a command brings
+ *       along keeps its own fence, and so does whatever the owner coordinates itself.
  * </ul>
  *
  * <h2>A node that has lost data</h2>
