@@ -22,34 +22,36 @@ final class Floors {
 
     /** In percent. A campaign of at least {@link #MIN_SEEDS} prints a new table. */
     static final Floors RECORDED = new Floors("""
-            95 AcknowledgedWritesSurvive
-            95 BatchesAreStoredWhole
-            81 ChangesStay
+            96 BatchesAreStoredWhole
+            94 CancelledDeletesStayCancelled
+            78 ChangesStay
             96 CountersAreExact
-            0 DocumentsExpireWhole
-            96 ListsKeepAppends
-            64 MajoritiesAreServed
-            91 NamesReachLiveTables
-            96 OnlyDueItemsVanish
-            96 PagesShowEachItemOnce
-            72 ReachableQuorumsSucceed
-            18 RepeatsChangeNothing
-            95 RingChangesFollowRules
-            90 SloppyReadsSeeOwners
-            96 StrictListingsHideDeletes
-            95 StrictReadsSeeWrites
-            96 StrongKeysAreLinearizable
-            84 StrongPages
-            30 TimeFollowsMajority
-            94 TransactionsAreSerializable
-            94 WritersSeeTheirWrites
+            96 ItemUpdatesCountOnce
+            95 LocalIndexesAreConsistent
+            91 LocalWritesStayReadable
+            68 MajoritiesAreServed
+            96 NamesReachLiveTables
+            96 OnlyUnorderedWritesAreSaved
+            93 PagesShowEachItemOnce
+            77 ReachableQuorumsSucceed
+            31 RepeatsChangeNothing
+            96 RingChangesFollowRules
+            88 SloppyReadsSeeOwners
+            96 StreamsShowEveryChange
+            95 StrictListingsHideDeletes
+            96 StrictListingsSeeWrites
+            94 StrictReadsSeeWrites
+            95 StrongKeysAreLinearizable
+            86 StrongPages
+            24 TimeFollowsMajority
+            96 TransactionsAreSerializable
             95 WritesStayReadable
             70 plain requests
-            47 plain requests in large seeds
-            62 plain requests in small seeds
+            52 plain requests in large seeds
+            72 plain requests in small seeds
             50 strong requests
-            27 strong requests in large seeds
-            43 strong requests in small seeds
+            29 strong requests in large seeds
+            56 strong requests in small seeds
             """);
 
     private final Map<String, Integer> percents;
