@@ -215,7 +215,8 @@ enum Mutant {
             ReachableQuorumsSucceed.class,
             RequestMutants.JoinerNeedsAllMembers::new),
     REPEATS_NO_GET(
-            "one replica + DROP + STEADY_CLIENT", ReachableQuorumsSucceed.class, RequestMutants.RepeatsNoGet::new),
+            "two replicas despite isolated nodes + 2 nodes + DROP + STEADY_CLIENT + FEW_PARTITIONS + RARE_TICKS"
+                    + " + NO_BACKUPS", ReachableQuorumsSucceed.class, RequestMutants.RepeatsNoGet::new),
     SPARES_FALLBACKS(
             "two replicas despite isolated nodes + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             ReachableQuorumsSucceed.class,
