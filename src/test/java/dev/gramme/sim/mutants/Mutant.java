@@ -216,7 +216,9 @@ enum Mutant {
             RequestMutants.JoinerNeedsAllMembers::new),
     REPEATS_NO_GET(
             "two replicas despite isolated nodes + 2 nodes + DROP + STEADY_CLIENT + FEW_PARTITIONS + RARE_TICKS"
-                    + " + NO_BACKUPS", ReachableQuorumsSucceed.class, RequestMutants.RepeatsNoGet::new),
+                    + " + NO_BACKUPS",
+            ReachableQuorumsSucceed.class,
+            RequestMutants.RepeatsNoGet::new),
     SPARES_FALLBACKS(
             "two replicas despite isolated nodes + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             ReachableQuorumsSucceed.class,
