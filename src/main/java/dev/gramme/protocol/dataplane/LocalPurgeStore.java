@@ -238,6 +238,22 @@ final class LocalPurgeStore implements PurgeStore {
         }
     }
 
+    @Override
+    public void retryFailedWrite(int partition, KeyDigest key, EventContext event) {
+        if (!replica.stateView().needsRewrite(key.key())) {
+            return;
+        }
+        try {
+            VersionSet state = replica.stateView().owned(partition, key.key());
+            if (StateDigest.of(state) == key.digest()) {
+                PurgeFence fence = event.cluster().purgeFences().fence(partition);
+                replica.repair(partition, key.key(), state, fence, event);
+            }
+        } catch (StoreBrokenException alreadyReported) {
+            // The next round tries again.
+        }
+    }
+
     /**
      * Whether all versions were made before {@code millis}, and are deletes or had expired by then. The ballots of a
      * strong key must be as old.

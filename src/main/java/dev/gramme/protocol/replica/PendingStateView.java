@@ -228,6 +228,13 @@ public final class PendingStateView {
                 && (failedWrites.isEmpty() || !failedWrites.containsKey(new Location(key, hintFor)));
     }
 
+    /** Whether the key's owned state could not be written, and another write would make it count as stored. */
+    public boolean needsRewrite(Key key) {
+        return !tooManyFailedWrites
+                && !isStored(key, /* hintFor= */ null)
+                && pendingWrite(key, /* hintFor= */ null) == null;
+    }
+
     /** Whether any location shows a state that could not be written. */
     public boolean hasFailedWrites() {
         return tooManyFailedWrites || !failedWrites.isEmpty();

@@ -130,6 +130,8 @@ final class PurgeParticipant {
             KeyDigest key = ask.keys().get(i);
             if (purgeStore.isPurgeable(partition, key, event.now().confirmedMillis(), limits.ageMillis())) {
                 keys.add(i);
+            } else {
+                purgeStore.retryFailedWrite(partition, key, event);
             }
         }
         return new PurgeReply.Keys(

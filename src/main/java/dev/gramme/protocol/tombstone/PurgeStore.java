@@ -93,6 +93,12 @@ public interface PurgeStore {
     boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis);
 
     /**
+     * Writes the key's state again if it has this digest and the disk has refused it, so that a later round can purge
+     * it. Repairs would never do so, because the state is visible and equals that of the other owners.
+     */
+    void retryFailedWrite(int partition, KeyDigest key, EventContext event);
+
+    /**
      * Prepares this node to quarantine what it holds as an owner. It marks the partition as incomplete on the disk,
      * before anything else is written, so that the emptied replica never counts for reads. It also gives the node a new
      * actor, so that no new dot covers a version that the node no longer has.

@@ -93,6 +93,19 @@ class PurgeableStatesTest {
     }
 
     @Test
+    void a_tombstone_that_the_disk_has_refused_is_written_again_for_a_later_round() {
+        nodes.refusingDisk = owner::equals;
+        nodes.deliver(leader, owner, new Message.ReplicaPut(1, KEY, DELETED, null, PurgeFence.NONE));
+        assertThat(confirms(DELETED)).isFalse();
+        assertThat(confirms(DELETED)).isFalse();
+
+        nodes.refusingDisk = node -> false;
+
+        assertThat(confirms(DELETED)).isFalse();
+        assertThat(confirms(DELETED)).isTrue();
+    }
+
+    @Test
     void an_unreadable_tombstone_is_not_confirmed() {
         disk.broken = true;
         assertThat(confirmsOwn(DELETED)).isFalse();

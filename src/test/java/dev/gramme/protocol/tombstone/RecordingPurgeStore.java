@@ -124,6 +124,9 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
+    public void retryFailedWrite(int partition, KeyDigest key, EventContext event) {}
+
+    @Override
     public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
         return isPurgeable;
     }
