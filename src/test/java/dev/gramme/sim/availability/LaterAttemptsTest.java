@@ -19,7 +19,7 @@ class LaterAttemptsTest {
     private final LaterAttempts later = new LaterAttempts();
 
     @Test
-    void anOwnerThatWasPassedOverHasItsOwnTimeout() {
+    void an_owner_that_was_passed_over_has_its_own_timeout() {
         send(1, A, null, 0);
         send(1, B, null, 400);
         assertFalse(later.includes(A));
@@ -27,7 +27,7 @@ class LaterAttemptsTest {
     }
 
     @Test
-    void anOwnerThatBecomesAFallbackHasItsOwnTimeout() {
+    void an_owner_that_becomes_a_fallback_has_its_own_timeout() {
         send(1, A, null, 0);
         send(1, B, null, 0);
         send(2, B, A, 400);
@@ -35,7 +35,7 @@ class LaterAttemptsTest {
     }
 
     @Test
-    void repeatsAndOtherPutsOfTheKeyAddNoTimeout() {
+    void repeats_and_other_puts_of_the_key_add_no_timeout() {
         send(1, A, null, 0);
         send(1, B, null, 0);
         send(1, A, null, 50);
