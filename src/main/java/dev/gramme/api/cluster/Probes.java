@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 @RegisterForReflection
 @Schema
 public record Probes(
-        @Schema(description = "The members that are not down.")
+        @Schema(description = "The members that are not down, and those that answer only small messages.")
         List<Target> members) {
 
     @RegisterForReflection

@@ -14,6 +14,7 @@ import dev.gramme.transport.LinkProbes;
 import dev.gramme.transport.PeerStatus;
 import dev.gramme.transport.PeerTransport;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -44,14 +45,26 @@ public final class LocalProbes {
         this.transport = transport;
     }
 
-    /** The members that are expected to answer. Other rules speak about those that are down or stopping. */
+    /** The members whose links are tried. Those that seem down are included, because their links may be the cause. */
     public static List<MemberState> targets(RingAdmin ring) {
         ClusterView view = ring.view();
         return ring.cluster().members().stream()
                 .filter(member -> view.topology().members().contains(member.id()) && view.bootId(member.id()) != 0)
-                .filter(member -> member.liveness() != Liveness.State.DOWN
-                        && member.servingState() != MemberDescriptor.ServingState.LEAVING_FOR_RESTART)
+                .filter(member -> member.servingState() != MemberDescriptor.ServingState.LEAVING_FOR_RESTART)
                 .toList();
+    }
+
+    /**
+     * Whether failed probes of this member are worth a finding. If large messages to it are lost, they stall the gossip
+     * behind them, so it seems down from time to time. Other rules speak about members that answer nothing.
+     */
+    public static boolean isRunning(NodeId member, Liveness.State liveness, Collection<Probes.Report> reports) {
+        return liveness != Liveness.State.DOWN
+                || reports.stream()
+                        .flatMap(report -> report.failed().stream())
+                        .filter(failure -> failure.member().equals(member.name()))
+                        .map(Probes.Failure::outcome)
+                        .anyMatch(List.of(Probes.LARGE_REQUEST_LOST, Probes.LARGE_REPLY_LOST)::contains);
     }
 
     /** Blocks until the probes have ended. Callers that come meanwhile share them, so they cost no more. */

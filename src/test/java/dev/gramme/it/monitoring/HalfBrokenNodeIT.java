@@ -111,7 +111,7 @@ class HalfBrokenNodeIT {
             relay = new Relay().forward(RELAY_PORT, BRIDGE_PORT);
         }
         sick.awaitReady();
-        soon(() -> assertThat(DRILL.ask(healthy)).contains("\"from\":\"n3\"").doesNotContain("\"unreachable\":[\""));
+        awaitAllLinks();
     }
 
     @Test
@@ -154,6 +154,7 @@ class HalfBrokenNodeIT {
     @Test
     @Order(5)
     void a_node_without_file_descriptors_is_named() throws Exception {
+        awaitAllLinks(); // Afterwards it can neither open nor accept a connection.
         Shell.run("prlimit", "--pid=" + sick.handle().pid(), "--nofile=3:");
         awaitFinding("n3 is running out of file descriptors");
     }
@@ -173,6 +174,10 @@ class HalfBrokenNodeIT {
         } finally {
             peers.forEach(TestNode::resume);
         }
+    }
+
+    private static void awaitAllLinks() {
+        soon(() -> assertThat(DRILL.ask(healthy)).contains("\"from\":\"n3\"").doesNotContain("\"unreachable\":[\""));
     }
 
     private static void awaitFinding(String pattern) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.Diagnosis.Finding;
 import dev.gramme.api.cluster.Probes;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.runtime.doctor.AddressRules.Answer;
 import dev.gramme.runtime.vitals.Vitals;
 import java.util.ArrayList;
@@ -196,5 +198,19 @@ class ProbeRulesTest {
         String failing = missing + ", because the DNS resolver fails";
         cluster.links.put("n1>n2", new Vitals.PeerView(0, 1, 0, 9, failing, 0, 0, 0, 0));
         assertThat(cluster.findings().getFirst().title()).isEqualTo("Host names don't resolve on n1");
+    }
+
+    @Test
+    void a_member_that_seems_down_is_judged_only_if_it_answers_small_messages() {
+        assertThat(isJudgedWhileDown("n3", Probes.LARGE_REQUEST_LOST)).isTrue();
+        assertThat(isJudgedWhileDown("n3", Probes.LARGE_REPLY_LOST)).isTrue();
+        assertThat(isJudgedWhileDown("n3", Probes.NO_ANSWER)).isFalse();
+        assertThat(isJudgedWhileDown("n2", Probes.LARGE_REQUEST_LOST)).isFalse();
+    }
+
+    private static boolean isJudgedWhileDown(String member, String outcomeAtN3) {
+        List<Probes.Failure> failed = List.of(new Probes.Failure("n3", outcomeAtN3, "", /* connected= */ false));
+        Probes.Report report = new Probes.Report(List.of(), failed, List.of(), List.of());
+        return LocalProbes.isRunning(new NodeId(member), Liveness.State.DOWN, List.of(report));
     }
 }

@@ -18,6 +18,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -57,7 +58,10 @@ public class ProbesResource {
     private Probes json(Map<NodeId, Optional<Probes.Report>> answers) {
         ClusterView view = ring.view();
         String scheme = node.usesTls() ? "https://" : "http://";
+        List<Probes.Report> all =
+                answers.values().stream().flatMap(Optional::stream).toList();
         return new Probes(LocalProbes.targets(ring).stream()
+                .filter(member -> LocalProbes.isRunning(member.id(), member.liveness(), all))
                 .map(member -> new Probes.Target(
                         member.id().name(),
                         member.bridge(),
