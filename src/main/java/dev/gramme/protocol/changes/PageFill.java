@@ -5,6 +5,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.changes.WaitingKeys.Waiting;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.client.RetryPolicy;
 import dev.gramme.protocol.core.history.UnsentChanges;
 import dev.gramme.protocol.core.history.ValueChange;
 import java.util.ArrayDeque;
@@ -21,6 +22,10 @@ import java.util.function.Consumer;
  *
  * <p>Each read reserves a part of the page, and gets no more than that. So the answers in flight fit into the page, and
  * a large change is sent to the publisher only once.
+ *
+ * <p>A busy node may admit only the first few reads. The page then ends early, and the refused keys come first in the
+ * next one. Failing them would make their owners repeat whole batches of notices, whose first keys would again take all
+ * the room.
  */
 final class PageFill {
     /** A key whose first change exceeds its share answers with the size, and is read again. */
@@ -32,7 +37,7 @@ final class PageFill {
     /**
      * @param finished the keys whose announced changes are all in this page, so that their notices can be confirmed
      * @param unfinished those that have further changes
-     * @param unread those for which the page has no room
+     * @param unread those for which the page or the node has no room
      */
     record Result(List<Page.Entry> entries, List<Waiting> finished, List<Waiting> unfinished, List<Waiting> unread) {}
 
@@ -50,6 +55,9 @@ final class PageFill {
     private final List<Page.Entry> entries = new ArrayList<>();
     private final List<Waiting> finished = new ArrayList<>();
     private final List<Waiting> unfinished = new ArrayList<>();
+    /** The keys whose reads were refused as overloaded, even after retries. Only for lookups. */
+    private final Set<Waiting> refused = new HashSet<>();
+
     private int usedBytes;
     /** The sum of the limits of the reads in flight, so 0 exactly if there are none. */
     private int reservedBytes;
@@ -67,17 +75,36 @@ final class PageFill {
 
     /** Begins as many reads as the page has room for, and hands over the result when none is left in flight. */
     void advance() {
-        while (!unread.isEmpty() && roomBytes() > 0 && usedBytes < ENOUGH_BYTES && entries.size() < Page.MAX_ENTRIES) {
+        while (!unread.isEmpty() && refused.isEmpty() && hasRoomForRead()) {
             read(unread.removeFirst());
         }
         if (reservedBytes == 0) {
+            failLeadingRefusals();
             Set<Waiting> left = new HashSet<>(unread);
+            left.addAll(refused);
             then.accept(new Result(
                     entries,
                     finished,
                     unfinished,
                     keys.stream().filter(left::contains).toList()));
         }
+    }
+
+    /**
+     * Fails the refused keys at the front of the page. No other key was ahead of them, so another turn would not help,
+     * and they could stay at the front forever.
+     */
+    private void failLeadingRefusals() {
+        for (Waiting key : keys) {
+            if (!refused.remove(key)) {
+                return;
+            }
+            key.end(/* isPublished= */ false);
+        }
+    }
+
+    private boolean hasRoomForRead() {
+        return roomBytes() > 0 && usedBytes < ENOUGH_BYTES && entries.size() < Page.MAX_ENTRIES;
     }
 
     private int roomBytes() {
@@ -103,6 +130,8 @@ final class PageFill {
             if (outcome instanceof PutOutcome.Written written
                     && written.returnedValue() instanceof Content returnedValue) {
                 add(key, UnsentChanges.Oldest.decode(returnedValue.value()));
+            } else if (RetryPolicy.isOverload(outcome)) {
+                refused.add(key);
             } else {
                 // The key can't be read now. Fail its notices, so that its owners send them again, and fill the page
                 // with the other keys.

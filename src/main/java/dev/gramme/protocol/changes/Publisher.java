@@ -21,6 +21,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,12 @@ final class Publisher {
 
     /** The keys of the page in progress. */
     private List<Waiting> taken = List.of();
+
+    /**
+     * The changes up to which keys have been trimmed, while other trims of the same page have yet to succeed. The next
+     * attempt skips them, or a busy node would admit the same first few each time. Only for lookups.
+     */
+    private final Map<Key, Dot> trimmed = new HashMap<>();
 
     /** The callers that wait for the last page. */
     private final Queue<Consumer<Boolean>> closers = new ArrayDeque<>();
@@ -278,18 +285,22 @@ final class Publisher {
                 untrimmed.put(entry.key(), change.id());
             }
         }
+        // A rival may have replaced the page since the last attempt.
+        trimmed.entrySet().retainAll(untrimmed.entrySet());
+        untrimmed.keySet().removeIf(trimmed::containsKey);
         List<Key> keys = List.copyOf(untrimmed.keySet());
         StreamClient.forEach(
                 keys.size(),
                 /* likelyBytes= */ 0,
                 (i, ended) -> requests.trim(keys.get(i), new Action.Trim(untrimmed.get(keys.get(i))), outcome -> {
                     if (outcome instanceof PutOutcome.Written) {
-                        untrimmed.remove(keys.get(i));
+                        trimmed.put(keys.get(i), Objects.requireNonNull(untrimmed.remove(keys.get(i))));
                     }
                     ended.accept(0);
                 }),
                 begun -> {
                     if (untrimmed.isEmpty()) {
+                        trimmed.clear();
                         then.run();
                     } else {
                         fail();

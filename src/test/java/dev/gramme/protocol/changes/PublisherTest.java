@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.EndedStream;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Reservation;
@@ -17,6 +18,7 @@ import dev.gramme.protocol.core.history.UnsentChanges;
 import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +91,43 @@ class PublisherTest {
         history.client.fails = command -> false;
         publish(history, Key.of("b", "a"));
         assertThat(history.readAll()).map(value -> value.charAt(0)).containsExactly('1', '2', '3', '4');
+    }
+
+    @Test
+    void notices_are_confirmed_although_the_node_has_room_to_read_only_a_few_of_their_keys_at_once() {
+        history.client.queued = command -> command instanceof PutCommand put && put.action() instanceof Action.Trim;
+
+        assertThat(isConfirmedWithin(1, writeKeys(200))).isTrue();
+        assertThat(history.keys.states.values()).noneMatch(UnsentChanges::areIn);
+    }
+
+    @Test
+    void a_page_is_settled_although_the_node_has_room_to_trim_only_a_few_of_its_keys_at_once() {
+        history.client.queued = command ->
+                command instanceof PutCommand put && put.action() instanceof Action.Trim trim && trim.last() != null;
+
+        assertThat(isConfirmedWithin(10, writeKeys(40))).isTrue();
+        assertThat(history.readAll()).hasSize(40).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void a_key_that_is_always_refused_fails_its_notices_and_holds_up_no_other_key() {
+        List<Key> keys = writeKeys(3);
+        history.client.overloads = command -> command.key().equals(keys.get(1));
+
+        assertThat(isConfirmedWithin(1, keys)).isFalse();
+        assertThat(history.readAll()).containsExactly("v0", "v2");
+    }
+
+    private List<Key> writeKeys(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> history.write("k" + i, "v" + i))
+                .toList();
+    }
+
+    /** Sends the same notices again after each failure, as an owner does. */
+    private boolean isConfirmedWithin(int attempts, List<Key> keys) {
+        return IntStream.range(0, attempts).anyMatch(i -> history.announce(keys, 60_000));
     }
 
     @Test

@@ -59,9 +59,13 @@ final class StreamNode implements ChangeStreams.Node {
 
     /** Returns whether the publisher has confirmed the notices. */
     boolean announce(Key... changed) {
+        return announce(List.of(changed), 200);
+    }
+
+    boolean announce(List<Key> changed, int waitMillis) {
         sent.clear();
-        streams.received(FiveNodes.OWNERS.getFirst(), new ShardMessage.Changed(1, SHARD, List.of(changed)));
-        keys.pass(200);
+        streams.received(FiveNodes.OWNERS.getFirst(), new ShardMessage.Changed(1, SHARD, changed));
+        keys.pass(waitMillis);
         assertThat(sent).filteredOn(Message.ReplicaPutReply.class::isInstance).hasSize(1);
         return sent.contains(new Message.ReplicaPutReply(1, ReplicaStatus.OK));
     }

@@ -26,12 +26,22 @@ public final class FaultyClient implements LocalClient {
         ANSWER_LOST
     }
 
+    private static final int QUEUE_LENGTH = 2;
+    private static final int QUEUE_MILLIS = 150;
+
     /** Chooses by key and command. Requests also fail by their number: see {@link #atEachRequest}. */
     public Predicate<KeyCommand> fails = command -> false;
 
     public Mishap mishap = Mishap.REFUSED;
 
+    /** Chooses the writes that are refused as overloaded. */
+    public Predicate<KeyCommand> overloads = command -> false;
+
+    /** Chooses the writes that pass through a short and slow queue, and are refused as overloaded while it is full. */
+    public Predicate<KeyCommand> queued = command -> false;
+
     private final LocalClient healthy;
+    private int inQueue;
     private int failingRequest;
     private int requests;
 
@@ -67,6 +77,20 @@ public final class FaultyClient implements LocalClient {
 
     @Override
     public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
+        if (overloads.test(command) || (queued.test(command) && inQueue == QUEUE_LENGTH)) {
+            after(1, now -> then.accept(new PutOutcome.Failed(Failure.OVERLOADED, "injected"), now));
+        } else if (queued.test(command)) {
+            inQueue++;
+            after(QUEUE_MILLIS, now -> {
+                inQueue--;
+                putAdmitted(command, then);
+            });
+        } else {
+            putAdmitted(command, then);
+        }
+    }
+
+    private void putAdmitted(PutCommand command, BiConsumer<PutOutcome, Now> then) {
         if (++requests != failingRequest && !fails.test(command)) {
             healthy.put(command, then);
             return;
