@@ -196,7 +196,14 @@ public final class WatchedRequest {
         return crowded.contains(asked.node())
                 || (request.isPut()
                         && !crowded.isEmpty()
-                        && count(owners(), node -> isTrusted(node) && !crowded.contains(node)) == 0);
+                        && count(owners(), node -> isCandidate(node) && !crowded.contains(node)) == 0);
+    }
+
+    /** Only owners coordinate a strict put, and the asked node can't choose a future one that it has not heard of. */
+    private boolean isCandidate(NodeId owner) {
+        return isTrusted(owner)
+                && (!request.options().strict()
+                        || asked.topologyFor(request.key()).owns(owner, request.partition()));
     }
 
     /** Nodes only pause in turn, the asked one never does, and the deadline is longer than both pauses together. */

@@ -292,6 +292,11 @@ public final class NodeProcess {
         return topologies[loop];
     }
 
+    /** The same for the data plane that serves a key. */
+    public Topology topologyFor(Key key) {
+        return topologyOf(loopOf(key));
+    }
+
     /** Tells the control plane that the node's own descriptor changed, for example because its disk is full. */
     void selfChanged() {
         post(CONTROL, new ControlEvent.SelfChanged(true, !node.disk().isKnownFull()));
