@@ -14,6 +14,7 @@ import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
@@ -227,31 +228,22 @@ final class LocalPurgeStore implements PurgeStore {
     public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
         try {
             VersionSet state = store.read(partition, key.key());
-            // The leader of a purge asks whether this owner has the same tombstone. One that is only in memory does not
-            // count: a crash would bring back the deleted value, after the other owners have purged the key.
             return isPurgeable(state, wallMillis - ageMillis)
                     && !isKept.test(key.key(), state)
-                    && StateDigest.of(state) == key.digest()
-                    && replica.isOwnedStateDurable(key.key());
+                    && StateDigest.of(state) == key.digest();
         } catch (StoreBrokenException e) {
             return false;
         }
     }
 
     @Override
-    public void retryFailedWrite(int partition, KeyDigest key, EventContext event) {
-        if (!replica.stateView().needsRewrite(key.key())) {
-            return;
-        }
-        try {
-            VersionSet state = replica.stateView().owned(partition, key.key());
-            if (StateDigest.of(state) == key.digest()) {
-                PurgeFence fence = event.cluster().purgeFences().fence(partition);
-                replica.repair(partition, key.key(), state, fence, event);
-            }
-        } catch (StoreBrokenException alreadyReported) {
-            // The next round tries again.
-        }
+    public boolean isDurable(Key key) {
+        return replica.isOwnedStateDurable(key);
+    }
+
+    @Override
+    public @Nullable WriteId rewrite(int partition, Key key, EventContext event) {
+        return replica.rewrite(partition, key, event);
     }
 
     /**

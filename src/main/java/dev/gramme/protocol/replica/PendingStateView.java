@@ -54,8 +54,8 @@ public final class PendingStateView {
     private final Map<Location, WriteId> failedWrites = new HashMap<>();
 
     /**
-     * Never reset, because the locations of further failures are not recorded. From then on, duplicates are written
-     * again, which is slower but safe.
+     * Never reset, because the locations of further failures are not recorded. From then on, duplicates and the
+     * tombstones of a purge are written again, which is slower but safe.
      */
     private boolean tooManyFailedWrites;
 
@@ -226,13 +226,6 @@ public final class PendingStateView {
     public boolean isStored(Key key, @Nullable NodeId hintFor) {
         return !tooManyFailedWrites
                 && (failedWrites.isEmpty() || !failedWrites.containsKey(new Location(key, hintFor)));
-    }
-
-    /** Whether the key's owned state could not be written, and another write would make it count as stored. */
-    public boolean needsRewrite(Key key) {
-        return !tooManyFailedWrites
-                && !isStored(key, /* hintFor= */ null)
-                && pendingWrite(key, /* hintFor= */ null) == null;
     }
 
     /** Whether any location shows a state that could not be written. */

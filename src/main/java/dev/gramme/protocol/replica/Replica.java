@@ -408,6 +408,22 @@ public final class Replica implements LocalReplica {
         return stateView.write(logEntry, out);
     }
 
+    /**
+     * Writes the owned state again if the log may have refused it.
+     *
+     * @return the id of the write; null if the state is durable or being written, or can't be read or written now
+     */
+    public @Nullable WriteId rewrite(int partition, Key key, EventContext event) {
+        try {
+            VersionSet state = stateView.owned(partition, key);
+            return stateView.pendingWrite(key, /* hintFor= */ null) == null && hasRoomFor(key, state, event.cluster())
+                    ? merge(partition, key, state, /* delta= */ null, /* hintFor= */ null, event)
+                    : null;
+        } catch (StoreBrokenException alreadyReported) {
+            return null;
+        }
+    }
+
     /** Merges what a read has found, unless tombstones were purged meanwhile. The client has its answer already. */
     @Override
     public void repair(int partition, Key key, VersionSet state, PurgeFence fence, EventContext event) {

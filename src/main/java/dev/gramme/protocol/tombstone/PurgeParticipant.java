@@ -6,17 +6,20 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * This node's side of the purge rounds that any node leads, itself included. A round has three requests:
@@ -40,11 +43,17 @@ final class PurgeParticipant {
         void send(NodeId to, PurgeReply reply);
     }
 
+    /** Runs a step that a write has caused, in a way that lets it send replies. */
+    interface StepRunner {
+        void run(EventContext event, Runnable step);
+    }
+
     private final NodeId self;
     private final PurgeStore purgeStore;
     private final PartitionFences fences;
     private final PurgeLimits limits;
     private final ReplySender sender;
+    private final StepRunner steps;
     private final FenceJournal journal;
     /** By partition, the {@link PurgeRoundNodes#hash} of the nodes that promised before the last purge of this boot. */
     private final Map<Integer, Long> participantHashes = new HashMap<>();
@@ -64,23 +73,26 @@ final class PurgeParticipant {
             PartitionFences fences,
             FenceJournal journal,
             PurgeLimits limits,
-            ReplySender sender) {
+            ReplySender sender,
+            StepRunner steps) {
         this.self = self;
         this.purgeStore = purgeStore;
         this.fences = fences;
         this.journal = journal;
         this.limits = limits;
         this.sender = sender;
+        this.steps = steps;
     }
 
     void handle(NodeId from, PurgeRequest request, long bootId, EventContext event) {
         switch (request) {
             case PurgeRequest.Ask ask -> {
-                // Without keys, the request only asks for fences, which even a node that does not purge tells.
-                boolean takesPart = !limits.isOff() || ask.keys().isEmpty();
-                sender.send(
-                        from,
-                        takesPart ? confirm(from, ask, bootId, event) : refusal(ask, ReplicaStatus.NOT_COLLECTING));
+                ReplicaStatus status = statusFor(from, ask, event.cluster().view());
+                if (status == ReplicaStatus.OK) {
+                    confirm(from, ask, bootId, event);
+                } else {
+                    sender.send(from, refusal(ask, status));
+                }
             }
             case PurgeRequest.Raise raise -> {
                 if (!limits.isOff()) {
@@ -106,34 +118,65 @@ final class PurgeParticipant {
                 && settled.members().containsKey(from);
     }
 
-    private PurgeReply.Keys confirm(NodeId from, PurgeRequest.Ask ask, long bootId, EventContext event) {
+    /** Returns OK, or why this node refuses the request. */
+    private ReplicaStatus statusFor(NodeId from, PurgeRequest.Ask ask, ClusterView view) {
         int partition = ask.partition();
-        ClusterView view = event.cluster().view();
         Ring settled = view.topology().settled();
+        // Without keys, the request only asks for fences, which even a node that does not purge tells.
         boolean asksForFence = ask.keys().isEmpty();
+        if (limits.isOff() && !asksForFence) {
+            return ReplicaStatus.NOT_COLLECTING;
+        }
         // A node that asks for fences during a change of the ring is answered by owners that know of the same change.
         // These owners purge nothing more until it is over.
         boolean mayAsk = asksForFence
                 ? view.serves(from) && ask.ring() == view.topology().latest().hash()
                 : takesPart(from, partition, ask.ring(), view);
         if (!mayAsk || partition >= settled.partitions() || !settled.owns(self, partition)) {
-            return refusal(ask, ReplicaStatus.NOT_OWNER);
+            return ReplicaStatus.NOT_OWNER;
         }
         // An incomplete replica confirms nothing, so that there is no purge while it is being rebuilt. It still tells
         // its fences, or a ring change would have to wait for the rebuild.
-        if (purgeStore.isIncomplete(partition) && !asksForFence) {
-            return refusal(ask, ReplicaStatus.INCOMPLETE);
-        }
-        List<Integer> keys = new ArrayList<>();
-        int count = Math.min(ask.keys().size(), PurgeRound.KEYS_PER_ROUND);
-        for (int i = 0; i < count; i++) {
+        return purgeStore.isIncomplete(partition) && !asksForFence ? ReplicaStatus.INCOMPLETE : ReplicaStatus.OK;
+    }
+
+    /**
+     * Answers with the keys that this node could purge. A tombstone that is only in memory does not count: a crash would
+     * bring back the deleted value, after the other owners have purged the key. So one that the log may have refused is
+     * written again, and the answer waits for that.
+     */
+    private void confirm(NodeId from, PurgeRequest.Ask ask, long bootId, EventContext event) {
+        int partition = ask.partition();
+        SortedSet<Integer> confirmed = new TreeSet<>();
+        Map<WriteId, Integer> rewrites = new HashMap<>();
+        Runnable answerIfDone = () -> {
+            if (rewrites.isEmpty()) {
+                sender.send(from, confirmation(ask, bootId, List.copyOf(confirmed)));
+            }
+        };
+        WriteWaiter waiter = (writeId, status, at) -> {
+            if (rewrites.remove(writeId) instanceof Integer index && status == ReplicaStatus.OK) {
+                confirmed.add(index);
+            }
+            steps.run(at, answerIfDone);
+        };
+        for (int i = 0; i < Math.min(ask.keys().size(), PurgeRound.KEYS_PER_ROUND); i++) {
             KeyDigest key = ask.keys().get(i);
-            if (purgeStore.isPurgeable(partition, key, event.now().confirmedMillis(), limits.ageMillis())) {
-                keys.add(i);
-            } else {
-                purgeStore.retryFailedWrite(partition, key, event);
+            if (!purgeStore.isPurgeable(partition, key, event.now().confirmedMillis(), limits.ageMillis())) {
+                continue;
+            }
+            if (purgeStore.isDurable(key.key())) {
+                confirmed.add(i);
+            } else if (purgeStore.rewrite(partition, key.key(), event) instanceof WriteId writeId) {
+                rewrites.put(writeId, i);
+                event.out().await(writeId, waiter);
             }
         }
+        answerIfDone.run();
+    }
+
+    private PurgeReply.Keys confirmation(PurgeRequest.Ask ask, long bootId, List<Integer> keys) {
+        int partition = ask.partition();
         return new PurgeReply.Keys(
                 ask.id(), ReplicaStatus.OK, fences.fence(partition), fences.purgedFence(partition), bootId, keys);
     }

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.KeyDigest;
 import java.util.List;
 import java.util.function.Consumer;
@@ -89,14 +90,20 @@ public interface PurgeStore {
         then.accept(event);
     }
 
-    /** Whether the key may be purged, has a state with this digest, and holds it durably. */
+    /** Whether the key may be purged, and has a state with this digest. */
     boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis);
 
+    /** Whether the key's state is known to be on the disk. */
+    boolean isDurable(Key key);
+
     /**
-     * Writes the key's state again if it has this digest and the disk has refused it, so that a later round can purge
-     * it. Repairs would never do so, because the state is visible and equals that of the other owners.
+     * Writes a state again that is not {@linkplain #isDurable durable}. Repairs would never do so, because the state is
+     * visible and equals that of the other owners.
+     *
+     * @return null if a write of the key is pending, or the store can't take another one now
      */
-    void retryFailedWrite(int partition, KeyDigest key, EventContext event);
+    @Nullable
+    WriteId rewrite(int partition, Key key, EventContext event);
 
     /**
      * Prepares this node to quarantine what it holds as an owner. It marks the partition as incomplete on the disk,

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
@@ -93,7 +94,7 @@ class PurgeableStatesTest {
     }
 
     @Test
-    void a_tombstone_that_the_disk_has_refused_is_written_again_for_a_later_round() {
+    void a_tombstone_that_the_disk_has_refused_is_confirmed_once_it_is_written_again() {
         nodes.refusingDisk = owner::equals;
         nodes.deliver(leader, owner, new Message.ReplicaPut(1, KEY, DELETED, null, PurgeFence.NONE));
         assertThat(confirms(DELETED)).isFalse();
@@ -101,7 +102,21 @@ class PurgeableStatesTest {
 
         nodes.refusingDisk = node -> false;
 
+        assertThat(confirms(DELETED)).isTrue();
+    }
+
+    @Test
+    void tombstones_are_confirmed_again_after_more_refused_writes_than_a_node_can_remember() {
+        nodes.refusingDisk = owner::equals;
+        for (int i = 0; i < 17_000; i++) {
+            nodes.deliver(
+                    leader, owner, new Message.ReplicaPut(1, Key.of("b", "x" + i), DELETED, null, PurgeFence.NONE));
+        }
+        nodes.deliver(leader, owner, new Message.ReplicaPut(1, KEY, DELETED, null, PurgeFence.NONE));
         assertThat(confirms(DELETED)).isFalse();
+
+        nodes.refusingDisk = node -> false;
+
         assertThat(confirms(DELETED)).isTrue();
     }
 

@@ -124,7 +124,14 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
-    public void retryFailedWrite(int partition, KeyDigest key, EventContext event) {}
+    public boolean isDurable(Key key) {
+        return true;
+    }
+
+    @Override
+    public @Nullable WriteId rewrite(int partition, Key key, EventContext event) {
+        return null;
+    }
 
     @Override
     public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
