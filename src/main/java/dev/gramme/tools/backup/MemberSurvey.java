@@ -125,15 +125,12 @@ record MemberSurvey(BackupSources choice, List<BackupSource> sources, SortedMap<
         return new RingMember(id, "", RingMember.DEFAULT_WEIGHT);
     }
 
-    /**
-     * Returns the known nodes outside the ring that can't be read. One that has left, or whose join was cancelled or
-     * superseded, may still hold the only copy of a sloppy write.
-     */
+    /** See {@link BackupSources#unreadOutsiders}. */
     List<String> unreadOutsiders() {
-        return Stream.concat(
-                        absences.keySet().stream(),
-                        choice.refused().keySet().stream().map(NodeId::name))
-                .filter(node -> choice.absent().stream().map(NodeId::name).noneMatch(node::equals))
+        return choice
+                .unreadOutsiders(absences.keySet().stream().map(NodeId::new).toList())
+                .stream()
+                .map(NodeId::name)
                 .toList();
     }
 

@@ -5,6 +5,8 @@ import dev.gramme.protocol.message.Message;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -18,23 +20,34 @@ final class LaterAttempts {
 
     private record Request(Put put, NodeId to) {}
 
-    private final Map<NodeId, Long> firstOfCoordinatorNanos = new HashMap<>();
     private final Map<Put, Long> firstOfPutNanos = new HashMap<>();
-    private final Set<Request> requests = new HashSet<>();
+    private final Map<Request, Message.ReplicaPut> requests = new HashMap<>();
     private final Set<NodeId> nodes = new HashSet<>();
 
     void sent(NodeId from, NodeId to, Message.ReplicaPut message, long nowNanos) {
         Put put = new Put(from, message.id());
-        firstOfCoordinatorNanos.putIfAbsent(from, nowNanos);
-        firstOfPutNanos.putIfAbsent(put, nowNanos);
-        // A further request to a node has a new id, so a hint can only be matched to its coordinator.
-        boolean isFallback = message.hintFor() != null && !to.equals(message.hintFor());
-        long firstNanos = isFallback
-                ? firstOfCoordinatorNanos.getOrDefault(from, nowNanos)
-                : firstOfPutNanos.getOrDefault(put, nowNanos);
-        if (requests.add(new Request(put, to)) && nowNanos > firstNanos) {
+        long firstNanos = firstOfPutNanos.computeIfAbsent(
+                put, first -> beganNanos(from, to, message).orElse(nowNanos));
+        if (requests.putIfAbsent(new Request(put, to), message) == null && nowNanos > firstNanos) {
             nodes.add(to);
         }
+    }
+
+    /**
+     * A further request to a node has a new id, but the same state as the put's first request to it, unless that was a
+     * delta. Returns when that put began, if the message is such a request to a fallback.
+     */
+    private OptionalLong beganNanos(NodeId from, NodeId to, Message.ReplicaPut message) {
+        if (message.hintFor() == null || to.equals(message.hintFor())) {
+            return OptionalLong.empty();
+        }
+        return requests.entrySet().stream()
+                .filter(each -> each.getKey().put.coordinator.equals(from)
+                        && each.getKey().to.equals(to))
+                .filter(each -> each.getValue().delta() != null
+                        || each.getValue().state().equals(message.state()))
+                .mapToLong(each -> Objects.requireNonNull(firstOfPutNanos.get(each.getKey().put)))
+                .min();
     }
 
     boolean includes(NodeId node) {

@@ -5,7 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import org.jspecify.annotations.Nullable;
@@ -44,12 +48,20 @@ class LaterAttemptsTest {
         assertFalse(later.includes(B));
     }
 
+    @Test
+    void a_hint_of_a_concurrent_put_adds_no_timeout() {
+        send(1, A, null, 0);
+        send(1, B, null, 0);
+        send(2, B, A, VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(new Dot(7, 1), 1, Content.delete())), 400);
+        assertFalse(later.includes(B));
+    }
+
     private void send(long id, NodeId to, @Nullable NodeId hintFor, long nowNanos) {
+        send(id, to, hintFor, VersionSet.EMPTY, nowNanos);
+    }
+
+    private void send(long id, NodeId to, @Nullable NodeId hintFor, VersionSet state, long nowNanos) {
         Key key = Key.of("carts", "one");
-        later.sent(
-                COORDINATOR,
-                to,
-                new Message.ReplicaPut(id, key, VersionSet.EMPTY, hintFor, PurgeFence.NONE, 0),
-                nowNanos);
+        later.sent(COORDINATOR, to, new Message.ReplicaPut(id, key, state, hintFor, PurgeFence.NONE, 0), nowNanos);
     }
 }

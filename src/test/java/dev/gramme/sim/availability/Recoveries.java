@@ -105,6 +105,9 @@ public final class Recoveries {
      * buckets were withheld from it, or from all members that it reaches.
      */
     boolean mayAwaitCatalogue(SimNode node) {
+        if (node.process().hasFetchedCatalogue()) {
+            return false;
+        }
         long startedNanos = node.process().startedNanos();
         boolean mayMatchNone = node.missedNews().hasMissedBucketSince(startedNanos)
                 || cluster.rings().settled().memberIds().stream()

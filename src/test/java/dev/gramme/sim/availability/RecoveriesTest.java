@@ -34,6 +34,15 @@ class RecoveriesTest {
     }
 
     @Test
+    void a_process_that_has_had_a_current_catalogue_does_not_wait_for_it_again() {
+        restartWhileBucketIsWithheldFrom(starting);
+        starting.missedNews().end("news");
+        advance(2_000);
+        assertThat(starting.process().view().isCurrent()).isTrue();
+        assertThat(recoveries.mayAwaitCatalogue(starting)).isFalse();
+    }
+
+    @Test
     void a_bucket_that_only_one_other_member_misses_excuses_no_wait() {
         restartWhileBucketIsWithheldFrom(other);
         assertThat(starting.process().view().isCurrent()).isTrue();

@@ -91,16 +91,21 @@ public final class BackupSchedule {
                 ? BackupSources.ofNode(first)
                 : BackupSources.ofCluster(
                         first, nodes.values().stream().map(SimSource::report).toList());
-        SimBackup backup = new SimBackup(cluster, dice, sources, nodes, manner, done.andThen(this::archive));
+        SimBackup backup =
+                new SimBackup(cluster, dice, sources, knownTo(named), nodes, manner, done.andThen(this::archive));
         backup.begin(chains);
         return backup;
     }
 
+    private static SortedSet<NodeId> knownTo(NodeProcess named) {
+        SortedSet<NodeId> known = new TreeSet<>(named.topology().members());
+        known.addAll(named.view().nonMembers());
+        return known;
+    }
+
     private Map<NodeId, SimSource> survey(NodeProcess named, double unreachable) {
-        SortedSet<NodeId> listed = new TreeSet<>(named.topology().members());
-        listed.addAll(named.view().nonMembers());
         SortedMap<NodeId, SimSource> answering = new TreeMap<>();
-        for (NodeId id : listed) {
+        for (NodeId id : knownTo(named)) {
             SimNode node = nodeAt(id);
             if (node.isWorking() && (id.equals(named.node()) || !dice.chance(unreachable))) {
                 answering.put(id, new SimSource(node, cluster.timeline()));

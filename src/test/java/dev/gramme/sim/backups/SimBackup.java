@@ -14,9 +14,11 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Excuse;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -44,13 +46,14 @@ public final class SimBackup {
     private final Consumer<SimBackup> done;
     private final long beganNanos;
     private final List<Catalogue> catalogues;
-    private final Map<Key, List<Dot>> heldOutside;
+    private final Map<Key, Map<Dot, Excuse>> heldOutside;
     private final SortedMap<Integer, Partition> partitions = new TreeMap<>();
 
     SimBackup(
             SimCluster cluster,
             Randomness dice,
             BackupSources sources,
+            Set<NodeId> known,
             Map<NodeId, SimSource> nodes,
             Manner manner,
             Consumer<SimBackup> done) {
@@ -63,7 +66,9 @@ public final class SimBackup {
         this.beganNanos = cluster.timeline().nowNanos();
         this.catalogues =
                 sources.members().stream().map(id -> nodes.get(id).catalogue()).toList();
-        this.heldOutside = cluster.completeBackups().heldOutside(sources);
+        List<NodeId> silent =
+                known.stream().filter(id -> !nodes.containsKey(id)).toList();
+        this.heldOutside = cluster.completeBackups().heldOutside(sources, known, sources.unreadOutsiders(silent));
     }
 
     void begin(Map<Integer, SimChain> previous) {

@@ -94,8 +94,6 @@ public final class MissedBucketsKeepPromises {
         }
         History history = cluster.history();
         Excuse ofOneCopy = history.losses().excuseForMissing(1, beganNanos, Long.MAX_VALUE, Long.MAX_VALUE);
-        Excuse ofVotes =
-                history.losses().excuseForStrongBuckets(ChangeStream.PAGES, Bucket.LATE_STRONG, Bucket.LATE_HISTORY);
         writtenAlone.forEach((dot, key) -> {
             Key copy = UnorderedWrites.keyOfCopy(key, dot, cluster.rings().settled());
             boolean hasSurvived = history.losses().hasSurvivor(copy, Holdings.withKey(copy));
@@ -104,7 +102,7 @@ public final class MissedBucketsKeepPromises {
             }
         });
         followed.forEach((key, dots) -> {
-            if (isBroken(storedDots(key).equals(dots), Bucket.isStrong(key) ? ofVotes : ofOneCopy)) {
+            if (isBroken(storedDots(key).equals(dots), Bucket.isStrong(key) ? excuseForVotes(key) : ofOneCopy)) {
                 add(key + " has " + storedDots(key) + ", but a reader of its stream has " + dots);
             }
         });
@@ -114,6 +112,13 @@ public final class MissedBucketsKeepPromises {
             }
         });
         return findings;
+    }
+
+    private @Nullable Excuse excuseForVotes(Key key) {
+        Shard shard = shardOf(key.bucket());
+        return cluster.history()
+                .losses()
+                .excuseForStrongKeys(any -> any.equals(key) || StreamsShowEveryChange.isPageOf(shard, any));
     }
 
     private boolean isBroken(boolean holds, @Nullable Excuse excuse) {
@@ -128,10 +133,14 @@ public final class MissedBucketsKeepPromises {
         return state.values().stream().map(Version::dot).toList();
     }
 
-    private List<ChangesOutcome.Event> eventsOf(String bucket) {
+    private Shard shardOf(String bucket) {
         ChangeStream stream = Objects.requireNonNull(
                 cluster.node(cluster.serving().getFirst().node()).buckets().get(bucket).stream());
-        Position position = Position.first(new Shard(bucket, stream.id(), 0));
+        return new Shard(bucket, stream.id(), 0);
+    }
+
+    private List<ChangesOutcome.Event> eventsOf(String bucket) {
+        Position position = Position.first(shardOf(bucket));
         List<ChangesOutcome.Event> events = new ArrayList<>();
         for (int failures = 0; failures < MAX_FAILED_READS; ) {
             if (!(read(position) instanceof ChangesOutcome.Found found)) {

@@ -153,39 +153,45 @@ public final class StreamsShowEveryChange {
     }
 
     void received(ChangesOutcome.Event event, long askedNanos) {
-        if (!judges(key -> isPageOf(event.at().shard(), key) || (isStrong && key.equals(event.key())))) {
-            return;
-        }
         GetOutcome.Read value = Objects.requireNonNull(event.value());
         copy.put(event.key(), value);
+        // The value is read from the bucket, so the votes of the shard do not matter to it.
+        if (!isStrong) {
+            checkValue(event, value, askedNanos);
+        }
+        if (!judges(key -> isPageOf(event.at().shard(), key))) {
+            return;
+        }
         Seen now = new Seen(event.key(), Objects.requireNonNullElse(event.change(), ""));
         Seen before = seen.putIfAbsent(event.at(), now);
         if (before != null && !before.equals(now)) {
             findings.add(event.at().text() + " had " + before + ", and now has " + now);
-        } else if (before == null && event.change() instanceof ValueChange change) {
+        } else if (before == null && event.change() instanceof ValueChange change && judges(event.key()::equals)) {
             extendChain(event.key(), change);
-        } else if (!isStrong) {
-            for (Acknowledged write : writesOf(event.key())) {
-                if (write.isStrict
-                        && write.nanos < askedNanos
-                        && cluster.history()
-                                .tally()
-                                .judges(
-                                        getClass(),
-                                        cluster.history()
-                                                .losses()
-                                                .excuseForMissing(
-                                                        Holdings.withVersion(event.key(), write.dot),
-                                                        copiesOf(write),
-                                                        write.sentNanos,
-                                                        write.nanos,
-                                                        Long.MAX_VALUE))
-                        && !value.replicaState()
-                                .context()
-                                .join(cluster.history().purgedStates().context(event.key()))
-                                .covers(write.dot)) {
-                    findings.add(event + " lacks " + write);
-                }
+        }
+    }
+
+    private void checkValue(ChangesOutcome.Event event, GetOutcome.Read value, long askedNanos) {
+        for (Acknowledged write : writesOf(event.key())) {
+            if (write.isStrict
+                    && write.nanos < askedNanos
+                    && cluster.history()
+                            .tally()
+                            .judges(
+                                    getClass(),
+                                    cluster.history()
+                                            .losses()
+                                            .excuseForMissing(
+                                                    Holdings.withVersion(event.key(), write.dot),
+                                                    copiesOf(write),
+                                                    write.sentNanos,
+                                                    write.nanos,
+                                                    Long.MAX_VALUE))
+                    && !value.replicaState()
+                            .context()
+                            .join(cluster.history().purgedStates().context(event.key()))
+                            .covers(write.dot)) {
+                findings.add(event + " lacks " + write);
             }
         }
     }
@@ -215,7 +221,7 @@ public final class StreamsShowEveryChange {
     }
 
     /** Whether the key is the shard's head, or the copy of one of its pages. */
-    private static boolean isPageOf(Shard shard, Key key) {
+    static boolean isPageOf(Shard shard, Key key) {
         return key.bucket().equals(ChangeStream.PAGES)
                 && (key.fullName().key().text() + '/')
                         .startsWith(shard.head().fullName().key().text() + '/');

@@ -110,25 +110,39 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
     /**
      * Returns the writes that only nodes have now which are neither sources nor members. Such a node has left the ring,
      * or its join was cancelled or superseded. A write that a majority of owners had acknowledged is never among them.
+     * The backup must warn about one of the holders, unless the named member knows none of them.
+     *
+     * @param known the nodes that the named member knows
+     * @param warnedAbout those that the backup's warning names
      */
-    public Map<Key, List<Dot>> heldOutside(BackupSources sources) {
-        List<SimNode> inside = cluster.nodes().stream()
-                .filter(node -> sources.members().contains(node.id())
-                        || sources.absent().contains(node.id()))
-                .toList();
-        List<SimNode> outside =
-                cluster.nodes().stream().filter(node -> !inside.contains(node)).toList();
-        return byKey.values().stream()
+    public Map<Key, Map<Dot, Excuse>> heldOutside(BackupSources sources, Set<NodeId> known, List<NodeId> warnedAbout) {
+        Map<Key, Map<Dot, Excuse>> excuses = new TreeMap<>();
+        byKey.values().stream()
                 .flatMap(List::stream)
-                .filter(write -> write.majority == 0 && isOnAny(outside, write) && !isOnAny(inside, write))
-                .collect(Collectors.groupingBy(
-                        Acknowledged::key, TreeMap::new, Collectors.mapping(Acknowledged::dot, Collectors.toList())));
+                .filter(write -> write.majority == 0)
+                .forEach(write -> {
+                    List<NodeId> holders = holdersOf(write);
+                    if (holders.isEmpty()
+                            || holders.stream()
+                                    .anyMatch(id -> sources.members().contains(id)
+                                            || sources.absent().contains(id))) {
+                        return;
+                    }
+                    boolean isNamed = holders.stream().anyMatch(warnedAbout::contains);
+                    if (isNamed || holders.stream().noneMatch(known::contains)) {
+                        excuses.computeIfAbsent(write.key, first -> new TreeMap<>())
+                                .put(write.dot, isNamed ? Excuse.HELD_OUTSIDE_RING : Excuse.HELD_BY_UNKNOWN_NODE);
+                    }
+                });
+        return excuses;
     }
 
-    private static boolean isOnAny(List<SimNode> nodes, Acknowledged write) {
-        return nodes.stream()
-                .anyMatch(node ->
-                        node.disk().visible().mergedState(write.key).context().covers(write.dot));
+    private List<NodeId> holdersOf(Acknowledged write) {
+        return cluster.nodes().stream()
+                .filter(node ->
+                        node.disk().visible().mergedState(write.key).context().covers(write.dot))
+                .map(SimNode::id)
+                .toList();
     }
 
     public void check(MadeBackup backup) {
@@ -201,8 +215,8 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
         if (isOnRemovedNodes(backup, write)) {
             return Excuse.COPIES_LOST;
         }
-        if (backup.heldOutside().getOrDefault(write.key, List.of()).contains(write.dot)) {
-            return Excuse.HELD_OUTSIDE_RING;
+        if (backup.heldOutside().getOrDefault(write.key, Map.of()).get(write.dot) instanceof Excuse outside) {
+            return outside;
         }
         Losses losses = cluster.history().losses();
         if (Bucket.isStrong(write.key) && losses.soundSinceNanos(write.key) > write.askedNanos) {

@@ -38,6 +38,7 @@ final class EffectRunner {
     private final ClientRequests requests;
     private final IncompletePartitions incompletePartitions;
     private ClusterView view;
+    private boolean hasFetchedCatalogue;
     /** The addresses of the nodes that this one keeps connections to; null until the control plane publishes them. */
     private @Nullable SortedMap<NodeId, String> peers;
 
@@ -175,10 +176,17 @@ final class EffectRunner {
         }
     }
 
+    boolean hasFetchedCatalogue() {
+        return hasFetchedCatalogue;
+    }
+
     private void publish(ClusterView published) {
         ClusterView before = view;
         ClusterView next = cluster.olderVersions().seenBy(node.id(), published);
         view = next;
+        // The only member of a ring is current without having compared its catalogue.
+        hasFetchedCatalogue |=
+                !before.isCurrent() && next.isCurrent() && next.ring().members().size() > 1;
         if (next.isDiskChecked()) {
             cluster.history()
                     .losses()

@@ -271,6 +271,11 @@ public final class NodeProcess {
         return effectRunner.view();
     }
 
+    /** Whether the wait for a member with the same catalogue is over. A process waits only once. */
+    public boolean hasFetchedCatalogue() {
+        return effectRunner.hasFetchedCatalogue();
+    }
+
     /** Returns what a readiness probe says once the waits with a time limit are over. */
     public boolean isReady() {
         return view().takesRequests(node.id())

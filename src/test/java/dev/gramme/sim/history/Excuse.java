@@ -46,8 +46,10 @@ public enum Excuse {
     REPLACED_AS_EXPIRED,
     /** Cut-off members take unordered writes, and serve a deleted table if they form a quorum. */
     CATALOGUE_MISSED,
-    /** When a backup began, only nodes outside the ring had the write, and it could not read them. */
+    /** When a backup began, only nodes outside the ring had the write, and its warning names one of them. */
     HELD_OUTSIDE_RING,
+    /** The same, but the member at {@code --url} knew none of those nodes, so the backup could not warn. */
+    HELD_BY_UNKNOWN_NODE,
     /** The promise holds only once all members are upgraded ({@code upgrade.md}). */
     OLDER_MEMBER,
     /** A node that the request needed was down or paused. */

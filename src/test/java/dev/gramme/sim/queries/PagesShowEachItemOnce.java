@@ -133,21 +133,20 @@ public final class PagesShowEachItemOnce {
                     .orElse(null);
             List<Item> possible = ofItem.stream()
                     .filter(put -> current == null || put.acknowledgedNanos >= current.sentNanos)
-                    .map(put ->
-                            search.index() == null ? put.item : search.index().project(put.item))
+                    .map(this::asShown)
                     .toList();
             List<Item> shown = examined.stream()
                     .filter(item -> Search.numberIn(item, "nr") == number)
                     .toList();
             if (!shown.isEmpty()) {
-                if (judges(isLinearizable ? excuseForLostVotes(shown.getFirst()) : null)) {
+                if (judges(isLinearizable ? excuseForShowing(shown.getFirst(), current, ofItem) : null)) {
                     require(possible.containsAll(shown), "shows an outdated item " + number);
                     require(shown.size() == 1 || search.readsEntries(), "repeats item " + number);
                 }
             } else if (current != null
                     && liesBetween(start, current.item, last)
                     && staysInPlace(possible)
-                    && judges(excuseForSkipping(current, possible))) {
+                    && judges(excuseForSkipping(current, possible, ofItem))) {
                 report("skips item " + number);
             }
         }
@@ -157,11 +156,39 @@ public final class PagesShowEachItemOnce {
             return possible.size() == 1 || (isLinearizable && search.index() == null);
         }
 
-        private @Nullable Excuse excuseForSkipping(Put current, List<Item> possible) {
+        /** Lost votes can only bring back a put from before the key recovered, which may also act a second time. */
+        private @Nullable Excuse excuseForShowing(Item shown, @Nullable Put current, List<Put> ofItem) {
+            long soundNanos =
+                    cluster.history().losses().soundSinceNanos(search.stored().keyOf(shown));
+            boolean mayHaveReturned = current != null
+                    && ofItem.stream()
+                            .anyMatch(put ->
+                                    put.sentNanos < soundNanos && asShown(put).equals(shown));
+            return mayHaveReturned ? Excuse.COPIES_LOST : null;
+        }
+
+        private Item asShown(Put put) {
+            return search.index() == null ? put.item : search.index().project(put.item);
+        }
+
+        /** An item that was put after its key had recovered must stay, unless an earlier write removes it again. */
+        private boolean mayBeLostWithVotes(Put current, List<Put> ofItem) {
+            if (!isLinearizable) {
+                return excuseForLostVotes(current.item) != null;
+            }
+            long soundNanos =
+                    cluster.history().losses().soundSinceNanos(search.stored().keyOf(current.item));
+            return current.sentNanos < soundNanos
+                    || ofItem.stream()
+                            .anyMatch(put -> put.sentNanos < soundNanos
+                                    && (put.item.equals(Item.EMPTY) || search.index() != null));
+        }
+
+        private @Nullable Excuse excuseForSkipping(Put current, List<Item> possible, List<Put> ofItem) {
             if (possible.contains(Item.EMPTY)) {
                 return Excuse.UNDECIDED_DELETE;
             }
-            if (excuseForLostVotes(current.item) != null) {
+            if (mayBeLostWithVotes(current, ofItem)) {
                 return Excuse.COPIES_LOST;
             }
             Predicate<Holdings> holders = Holdings.withKey(search.stored().keyOf(current.item))

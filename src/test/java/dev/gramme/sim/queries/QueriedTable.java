@@ -149,6 +149,7 @@ public final class QueriedTable {
         boolean isDelete = writes++ >= ITEMS && (table.isAlwaysWritable() || random.chance(0.3));
         Item key = Item.EMPTY.with("id", group(number)).with("nr", ItemWrites.number(number));
         Item item = isDelete ? Item.EMPTY : withAttributes(key, number);
+        cluster.history().losses().inspectVotes(stored.keyOf(key), timeline.nowNanos());
         PagesShowEachItemOnce.Put put = checker.sent(number, item);
         ItemWrite write = new ItemWrite(
                 table,

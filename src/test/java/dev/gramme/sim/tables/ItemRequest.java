@@ -55,6 +55,7 @@ final class ItemRequest {
     /** The nodes that had the item when the request began. */
     private final Set<NodeId> holders;
 
+    private final String tableName;
     private final SteadyRing ring;
     private final int bucketR;
     private final SimCluster cluster;
@@ -63,7 +64,14 @@ final class ItemRequest {
     private boolean hasSettledForOneNode;
     private long answeredNanos = Long.MAX_VALUE;
 
-    private ItemRequest(SimNode node, NodeProcess process, UsedTables used, BucketProperties bucket, String item) {
+    private ItemRequest(
+            SimNode node,
+            NodeProcess process,
+            UsedTables used,
+            String tableName,
+            BucketProperties bucket,
+            String item) {
+        this.tableName = tableName;
         this.node = node;
         this.process = process;
         this.used = used;
@@ -91,7 +99,7 @@ final class ItemRequest {
         SimNode node = cluster.node(process.node());
         UsedTables used = new UsedTables();
         BucketProperties bucket = used.find(table, Catalogue.of(node.buckets()), same -> same);
-        return bucket == null ? null : new ItemRequest(node, process, used, bucket, item);
+        return bucket == null ? null : new ItemRequest(node, process, used, table, bucket, item);
     }
 
     void write(ItemWrite write, String id, Runnable ifAcknowledged) {
@@ -227,7 +235,19 @@ final class ItemRequest {
                             cluster.timeline().nowNanos());
         }
         Excuse ofItem = history.losses().excuseForStrongKey(key);
-        return ofItem != null ? ofItem : history.losses().excuseForTable(key.bucket());
+        // A table that has lost the votes for its definition loses items only by being forgotten, replaced or deleted.
+        return ofItem != null || isTableLiveAtAllMembers()
+                ? ofItem
+                : history.losses().excuseForTable(key.bucket());
+    }
+
+    private boolean isTableLiveAtAllMembers() {
+        return !isTableDeleted()
+                && cluster.rings().settled().memberIds().stream()
+                        .map(id -> Catalogue.of(cluster.node(id).buckets()))
+                        .allMatch(catalogue -> new UsedTables().find(tableName, catalogue, same -> same)
+                                        instanceof BucketProperties found
+                                && found.bucket().equals(key.bucket()));
     }
 
     /** Whether the disks of all nodes together have the item. */

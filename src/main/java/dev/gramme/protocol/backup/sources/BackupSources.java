@@ -14,6 +14,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The nodes that a backup may read, and the rings by which it is judged. The node that the user has named defines the
@@ -96,6 +97,18 @@ public final class BackupSources {
     /** Returns the members of the rings, also an evicted one, that have not answered, or were refused. */
     public SortedSet<NodeId> absent() {
         return Collections.unmodifiableSortedSet(absent);
+    }
+
+    /**
+     * Returns the known nodes outside the ring that can't be read, which a backup warns about. One that has left, or
+     * whose join was cancelled or superseded, may still hold the only copy of a sloppy write.
+     *
+     * @param silent the known nodes that have not answered
+     */
+    public List<NodeId> unreadOutsiders(Collection<NodeId> silent) {
+        return Stream.concat(silent.stream(), refused.keySet().stream())
+                .filter(node -> !absent.contains(node))
+                .toList();
     }
 
     boolean isOfOneNode() {
