@@ -120,10 +120,17 @@ final class ClientRequests {
                 && effects.stream().noneMatch(DataEffect.Persist.class::isInstance)) {
             puts.recordWaiting(put.request());
         }
+        // Messages about records may come last, after the report that the loop has caught up because it has handed
+        // these very puts on. So record them before any effect is carried out.
+        for (DataEffect effect : effects) {
+            if (effect instanceof DataEffect.Send send) {
+                EffectRunner.partsOf(send.message()).forEach(this::recordForwarded);
+            }
+        }
     }
 
-    void recordForwarded(Message.CoordinatePut put) {
-        if (put.command() instanceof PutCommand command) {
+    private void recordForwarded(Message message) {
+        if (message instanceof Message.CoordinatePut put && put.command() instanceof PutCommand command) {
             forwarded.add(command.action().idempotencyKey());
         }
     }

@@ -260,9 +260,6 @@ final class EffectRunner {
         if (message instanceof Message.ReplicaPutReply reply) {
             cluster.acknowledgements().replied(node.id(), to, reply);
         }
-        if (message instanceof Message.CoordinatePut put) {
-            requests.recordForwarded(put);
-        }
         cluster.votes().sent(node.id(), to, message);
         cluster.rollbacks().sent(node.id(), to, message);
         cluster.ringChangeRules().sent(node.id(), to, message);
