@@ -8,6 +8,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.PurgeFences;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,6 +38,7 @@ public final class ReplicaSelector {
      *
      * <p>Owners in this site come before those of other sites, so each site has its own first owner of a document.
      * Within a site, slow owners come after the others. {@link RestartedOwners} come after those of all sites.
+     * If others may refuse this node's versions because of its purge fence, it comes after all nodes that are up.
      */
     public static List<NodeId> coordinators(CommandRequest request, EventContext event, CoordinatorContext context) {
         NodeId self = context.self();
@@ -50,6 +52,7 @@ public final class ReplicaSelector {
         if (!request.isStrong()) {
             context.restartedOwners()
                     .moveBack(nodes, request.partition(), context.local().isActorProvisional(), event);
+            moveBackIfFenceLags(nodes, request.partition(), event.cluster(), self);
         }
         if (avoidsDisk && nodes.remove(self)) {
             nodes.add(self);
@@ -76,6 +79,20 @@ public final class ReplicaSelector {
             moveFirstOwnerToFront(nodes, list.partition(), cluster, isSlow);
         }
         return counting(nodes, request.quorum(), cluster);
+    }
+
+    /**
+     * This node has heard of a purge fence above its own, as after a restore of its disk, and fallbacks that have
+     * promised that fence refuse its versions. It may not catch up before the next purge round, which needs every
+     * member. So while an owner is down, it lets others coordinate, and stores their versions.
+     */
+    private static void moveBackIfFenceLags(List<NodeId> nodes, int partition, ClusterState cluster, NodeId self) {
+        PurgeFences fences = cluster.purgeFences();
+        if (fences.fence(partition).isOlderThan(fences.forwardingFence(partition))
+                && !cluster.forWrites(partition).missing().isEmpty()) {
+            nodes.sort(Comparator.comparing((NodeId node) -> !cluster.view().isWritable(node))
+                    .thenComparing(self::equals));
+        }
     }
 
     /** Moves the slow owners behind the other owners. If all are slow, their order stays. */

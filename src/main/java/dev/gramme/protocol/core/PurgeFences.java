@@ -22,8 +22,9 @@ public interface PurgeFences {
 
     /**
      * The fence of a command that this node forwards now. It is above the current one if this node has heard of a
-     * missed purge and can't react yet, as on a full disk. The current fence must stay low meanwhile, because it dates
-     * the replica. The command is newer than that purge, and a state that it brings along has a fence of its own.
+     * fence that it can't adopt: that of a missed purge before the quarantine, or of a round in which it has not
+     * confirmed the keys as an owner. The current fence must stay low meanwhile, because it dates the replica. The
+     * command is newer than the fence that was heard of, and a state that it brings along has a fence of its own.
      */
     default PurgeFence forwardingFence(int partition) {
         return fence(partition);

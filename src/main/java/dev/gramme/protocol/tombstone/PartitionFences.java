@@ -20,7 +20,7 @@ public final class PartitionFences implements PurgeFences {
     private static final class State {
         /** A current fence that is not promised yet. */
         PurgeFence adopted = PurgeFence.NONE;
-        /** The highest fence in the reports of missed purges. */
+        /** The highest fence that another node has named. */
         PurgeFence reported = PurgeFence.NONE;
         /** The promised fence, on the disk or on its way there. */
         PurgeFence promised;
@@ -140,8 +140,8 @@ public final class PartitionFences implements PurgeFences {
         // one. A purge that is being dealt with already is not noted again.
         if (purgedFence.isNewerThan(state.stored) && purgedFence.isNewerThan(state.quarantining)) {
             missed.merge(partition, purgedFence, PurgeFence::max);
-            state.reported = PurgeFence.max(state.reported, PurgeFence.max(fence, purgedFence));
         }
+        state.reported = PurgeFence.max(state.reported, PurgeFence.max(fence, purgedFence));
         if (fence.isNewerThan(state.adopted) && !topology.owns(self, partition)) {
             state.adopted = fence;
         }

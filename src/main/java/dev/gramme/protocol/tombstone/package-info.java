@@ -78,9 +78,10 @@
  *   <li>A node that does not own the partition adopts every higher fence that it hears of, without being asked: a fence
  *       exists only after all owners have confirmed. The model's nodes wait until they are asked, so this rests on the
  *       argument and on the simulator.
- *   <li>An owner that has missed a purge forwards commands under the fence that it has heard of, even before the
- *       quarantine ({@link dev.gramme.protocol.core.PurgeFences#forwardingFence}). A state that such a command brings
- *       along keeps its own fence, and so does whatever the owner coordinates itself.
+ *   <li>An owner forwards commands under the highest fence that it has heard of, even if it can't adopt that fence
+ *       ({@link dev.gramme.protocol.core.PurgeFences#forwardingFence}). A state that such a command brings along keeps
+ *       its own fence, and so does whatever the owner coordinates itself. Fallbacks may refuse those, so such an owner
+ *       prefers to forward its puts while another owner is down.
  * </ul>
  *
  * <h2>A node that has lost data</h2>
