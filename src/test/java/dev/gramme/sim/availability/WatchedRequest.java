@@ -39,6 +39,7 @@ public final class WatchedRequest {
 
     private final SimCluster cluster;
     private final Recoveries recoveries;
+    private final ForwardBacklogs backlogs;
     private final NodeProcess asked;
     private final PlainRequest request;
     private final long beganNanos;
@@ -55,9 +56,15 @@ public final class WatchedRequest {
     private boolean hasDamagedOwner;
     private boolean wasCalledInvalid;
 
-    public WatchedRequest(SimCluster cluster, Recoveries recoveries, NodeProcess asked, PlainRequest request) {
+    public WatchedRequest(
+            SimCluster cluster,
+            Recoveries recoveries,
+            ForwardBacklogs backlogs,
+            NodeProcess asked,
+            PlainRequest request) {
         this.cluster = cluster;
         this.recoveries = recoveries;
+        this.backlogs = backlogs;
         this.asked = asked;
         this.request = request;
         this.beganNanos = cluster.timeline().nowNanos();
@@ -244,11 +251,10 @@ public final class WatchedRequest {
     private @Nullable Excuse excuseByTime(Object outcome, long delayMillis) {
         boolean needsLastResorts = needsLastResorts();
         WorstCase worst = worstCase(needsLastResorts, delayMillis);
-        boolean mayTakeOver = owners().contains(asked.node()) || needsLastResorts;
         boolean isUnknown = outcome instanceof PutOutcome.Indeterminate
                 && !hindrances.forwardedTo().isEmpty();
         int silentOwners = count(owners(), node -> isSilent(node, needsLastResorts));
-        if (isUnknown && request.mayBeInvalid() && mayTakeOver && silentOwners + worst.refusing() > 0) {
+        if (isUnknown && request.mayBeInvalid() && mayTakeOver() && silentOwners + worst.refusing() > 0) {
             // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".
             return Excuse.WRITE_REFUSED;
         }
@@ -259,6 +265,18 @@ public final class WatchedRequest {
                         timeout, !hindrances.forwardedTo().isEmpty(), silentCoordinators, needsLastResorts)
                 : worst.getEndsWithin(timeout);
         return hasTime ? null : Excuse.DEADLINE_TOO_SHORT;
+    }
+
+    /** Whether the asked node may coordinate a put itself after it has forwarded it in vain. */
+    private boolean mayTakeOver() {
+        if (owners().contains(asked.node()) || needsLastResorts()) {
+            return true;
+        }
+        long nowNanos = cluster.timeline().nowNanos();
+        return !request.options().strict()
+                && owners().stream()
+                        .filter(this::isTrusted)
+                        .allMatch(owner -> backlogs.hadBacklog(asked.node(), owner, beganNanos, nowNanos));
     }
 
     private WorstCase worstCase(boolean needsLastResorts, long delayMillis) {

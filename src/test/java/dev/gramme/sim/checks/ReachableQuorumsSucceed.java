@@ -8,6 +8,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.availability.ActiveFaults;
+import dev.gramme.sim.availability.ForwardBacklogs;
 import dev.gramme.sim.availability.PlainRequest;
 import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.availability.WatchedRequest;
@@ -18,6 +19,7 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Tally;
+import dev.gramme.sim.network.SimNetwork;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -35,6 +37,7 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
 
     private final SimCluster cluster;
     private final Recoveries recoveries;
+    private final ForwardBacklogs backlogs = new ForwardBacklogs();
     private final Set<WatchedRequest> inFlight = new LinkedHashSet<>();
     private boolean hasBegun;
 
@@ -79,6 +82,8 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
             case Message.Requests bundle -> bundle.all().forEach(part -> sent(from, to, part, lateMillis));
             case Message.Replies bundle -> bundle.all().forEach(part -> sent(from, to, part, lateMillis));
             default -> {
+                long lateOrLost = cluster.network().isConnected(from, to) ? lateMillis : SimNetwork.Observer.LOST;
+                backlogs.sent(from, to, message, lateOrLost, cluster.timeline().nowNanos());
                 inFlight.forEach(request -> request.sent(from, to, message, lateMillis));
                 cluster.strongMajorities().sent(from, to, message, lateMillis);
             }
@@ -118,7 +123,11 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
         private WatchedRequest begin() {
             recoveries.observe();
             WatchedRequest begun = new WatchedRequest(
-                    cluster, recoveries, asked, new PlainRequest(command, cluster.partitionOf(command.key())));
+                    cluster,
+                    recoveries,
+                    backlogs,
+                    asked,
+                    new PlainRequest(command, cluster.partitionOf(command.key())));
             inFlight.add(begun);
             long timeoutNanos = (command.options().timeoutMillis() + GRACE_MILLIS) * Timeline.MILLI;
             cluster.timeline().after(timeoutNanos, () -> end(begun, "no answer"));
