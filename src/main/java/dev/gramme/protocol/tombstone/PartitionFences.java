@@ -174,6 +174,7 @@ public final class PartitionFences implements PurgeFences {
     void adopt(int partition, PurgeFence fence) {
         State state = states[partition];
         state.adopted = PurgeFence.max(state.adopted, fence);
+        state.reported = PurgeFence.max(state.reported, fence);
     }
 
     /** Notes that a promise is about to be written. It must already hold. */

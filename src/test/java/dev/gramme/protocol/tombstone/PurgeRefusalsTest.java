@@ -331,6 +331,19 @@ class PurgeRefusalsTest {
     }
 
     @Test
+    void a_node_that_gains_the_partition_still_forwards_under_the_fence_that_its_full_disk_could_not_promise() {
+        member = start(nonOwner());
+        cause(Obstacle.FULL_DISK);
+        raise();
+        assertThat(member.fences.fence(P)).isEqualTo(FENCE);
+
+        cause(Obstacle.RING_CHANGE);
+
+        assertThat(member.fences.fence(P)).isEqualTo(PurgeFence.NONE);
+        assertThat(member.fences.forwardingFence(P)).isEqualTo(FENCE);
+    }
+
+    @Test
     void a_node_that_has_missed_the_change_that_made_it_an_owner_forgets_a_fence_that_it_has_not_promised() {
         member = start(nonOwner());
         member.fences.observe(P, FENCE, PurgeFence.NONE);
