@@ -3,6 +3,8 @@ package dev.gramme.sim.cluster;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
@@ -21,6 +23,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Losses;
+import dev.gramme.sim.history.Removals;
 import dev.gramme.sim.history.VersionLedger.KnownVersion;
 import java.util.List;
 import java.util.SortedMap;
@@ -196,6 +199,7 @@ final class EffectRunner {
         Topology now = next.topology();
         if (!now.equals(before.topology())) {
             process.note(now);
+            recordRemovals(now);
             cluster.rings().published(node, before.topology(), now);
             cluster.ringChangeRules().published(node.id(), now);
             cluster.smallDisks().published(now);
@@ -208,6 +212,25 @@ final class EffectRunner {
         process.postToDataPlanes(new DataEvent.ViewChanged(next));
         process.releaseHeldMessages();
         cluster.reachableQuorums().observe();
+    }
+
+    private void recordRemovals(Topology topology) {
+        Removals removals = cluster.history().losses().removals();
+        long nowNanos = cluster.timeline().nowNanos();
+        if (!topology.serves(node.id())) {
+            removals.stoppedServing(node.id(), nowNanos);
+        }
+        if (topology.phase() != Phase.READY || !(topology.proposal() instanceof Proposal proposal)) {
+            return;
+        }
+        for (NodeId member : proposal.excluded()) {
+            if (!member.equals(topology.evicted())) {
+                boolean trustsOldRing = cluster.node(member).process() instanceof NodeProcess running
+                        && running.topology().serves(member)
+                        && (running.view().isCurrent() || running.view().isCurrentInSite());
+                removals.tookEffect(member, trustsOldRing, nowNanos);
+            }
+        }
     }
 
     /** Stops a node that is no longer a member, as the control plane asks. It must never stop a member. */

@@ -185,6 +185,10 @@ public final class NodeProcess {
     }
 
     void start() {
+        cluster.history()
+                .losses()
+                .removals()
+                .started(node.id(), cluster.timeline().nowNanos());
         cluster.rings().published(node, topology(), topology());
         cluster.ringChangeRules().published(node.id(), topology());
         for (int loop = 0; loop < planes.size(); loop++) {
@@ -329,6 +333,12 @@ public final class NodeProcess {
         Consumer<PutOutcome> judged =
                 cluster.reachableQuorums().watch(this, cluster.quorums().sent(command), answer);
         long request = requests.put(loop, outcome -> {
+            if (outcome instanceof PutOutcome.Written) {
+                cluster.history()
+                        .losses()
+                        .removals()
+                        .acknowledged(node.id(), asked, cluster.timeline().nowNanos());
+            }
             cluster.leases().answered(command, outcome);
             cluster.completeBackups().answered(this, command, outcome, asked);
             if (!Bucket.isStrong(command.key()) && !Bucket.isAboutIndexes(command.key())) {

@@ -35,7 +35,7 @@ public final class Losses {
          * happens only when no earlier loss is left to repair.
          */
         WIPED_DISK,
-        /** An operator removed the node by force. Nobody reads what it has before it returns. */
+        /** An operator removed the node by force. Nobody reads what it has before it returns. See {@link Removals}. */
         REMOVED
     }
 
@@ -85,6 +85,7 @@ public final class Losses {
     private final List<MissedPurge> missedPurges = new ArrayList<>();
     private final List<ExpiredHint> expiredHints = new ArrayList<>();
     private final Rollbacks rollbacks = new Rollbacks(this::recordLostVotes);
+    private final Removals removals = new Removals(this);
     private @Nullable Disks disks;
 
     Losses(int replicas, long maxUnsyncedNanos) {
@@ -98,6 +99,10 @@ public final class Losses {
 
     public Rollbacks rollbacks() {
         return rollbacks;
+    }
+
+    public Removals removals() {
+        return removals;
     }
 
     public void inspectDisksWith(Disks inspection) {
@@ -210,7 +215,8 @@ public final class Losses {
             long answeredNanos,
             long readFromNanos,
             long readNanos) {
-        int lostDisks = lostDisks(holders, invokedNanos, readNanos) + nodesWith(Kind.REMOVED, invokedNanos, readNanos);
+        int lostDisks =
+                lostDisks(holders, invokedNanos, readNanos) + nodesWith(Kind.REMOVED, holders, invokedNanos, readNanos);
         // After a cancelled join, the other copies are outside the ring until they have been handed off.
         boolean isSoleOwnerLost = lostDisks > 0 && disks != null && disks.hadSoleOwnersSince(readFromNanos);
         if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, readNanos)

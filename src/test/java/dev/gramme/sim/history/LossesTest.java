@@ -117,6 +117,44 @@ class LossesTest {
         assertThat(losses.soundSinceNanos(KEY)).isEqualTo(Losses.NEVER);
     }
 
+    @Test
+    void a_removal_also_loses_the_copies_that_the_member_has_taken_since_it_went_down() {
+        restartBeforeRemoval();
+        assertThat(excuseForMissing(WRITE, 1, 3)).isNull();
+
+        losses.removals().tookEffect(FIRST, /* trustsOldRing= */ false, 10);
+        assertThat(excuseForMissing(WRITE, 1, 3)).isEqualTo(Excuse.COPIES_LOST);
+        assertThat(excuseForMissing(WRITE, 2, 3)).isNull();
+        assertThat(excuseForMissing(new Dot(8, 1), 1, 3)).isNull();
+        assertThat(losses.removals().hide(FIRST, 11, 12)).isFalse();
+    }
+
+    @Test
+    void a_member_that_is_removed_while_it_runs_is_excused_only_until_it_restarts() {
+        restartBeforeRemoval();
+        Removals removals = losses.removals();
+        removals.tookEffect(FIRST, /* trustsOldRing= */ true, 10);
+        removals.acknowledged(FIRST, 11, 12);
+        removals.started(FIRST, 13);
+        removals.acknowledged(FIRST, 14, 15);
+
+        assertThat(excuseForMissing(WRITE, 1, 11)).isEqualTo(Excuse.COPIES_LOST);
+        assertThat(excuseForMissing(WRITE, 1, 14)).isNull();
+        assertThat(removals.hide(FIRST, 11, 12)).isTrue();
+        assertThat(removals.hide(FIRST, 9, 12)).isFalse();
+        assertThat(removals.hide(FIRST, 11, 14)).isFalse();
+    }
+
+    private void restartBeforeRemoval() {
+        losses.inspectDisksWith(new OtherOwner(true));
+        losses.record(FIRST, Losses.Kind.REMOVED, 1);
+        losses.removals().started(FIRST, 2);
+    }
+
+    private @Nullable Excuse excuseForMissing(Dot dot, int w, long invokedNanos) {
+        return losses.excuseForMissing(Holdings.withVersion(KEY, dot), w, invokedNanos, invokedNanos + 1, 20);
+    }
+
     private record OtherOwner(boolean staysOwner) implements Losses.Disks {
         @Override
         public Holdings heldBy(NodeId node) {

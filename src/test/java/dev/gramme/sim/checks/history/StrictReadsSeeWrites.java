@@ -1,12 +1,14 @@
 package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Version;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Holdings;
+import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
@@ -57,14 +59,21 @@ public final class StrictReadsSeeWrites implements Checker {
                                 && a.strict()
                                 && a.answeredNanos() < read.invokedNanos()
                                 && history.quorumsMeet(a, read)
-                                && binds.test(history.losses()
-                                        .excuseForMissing(
-                                                Holdings.withWrite(write.key(), a),
-                                                a.w(),
-                                                a.invokedNanos(),
-                                                a.answeredNanos(),
-                                                read.invokedNanos(),
-                                                read.answeredNanos())));
+                                && binds.test(excuse(read, a, history.losses())));
+    }
+
+    private static @Nullable Excuse excuse(Read read, Write.Attempt attempt, Losses losses) {
+        if (read.asked() instanceof NodeId reader
+                && losses.removals().hide(reader, attempt.answeredNanos(), read.invokedNanos())) {
+            return Excuse.REMOVED_WHILE_CUT_OFF;
+        }
+        return losses.excuseForMissing(
+                Holdings.withWrite(read.key(), attempt),
+                attempt.w(),
+                attempt.invokedNanos(),
+                attempt.answeredNanos(),
+                read.invokedNanos(),
+                read.answeredNanos());
     }
 
     private static boolean shows(Read read, GetOutcome.Read answer, Write write, History history) {
