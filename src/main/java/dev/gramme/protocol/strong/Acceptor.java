@@ -233,6 +233,11 @@ public final class Acceptor {
         return new Ballot(HybridLogicalClock.firstOf(purgedMillis), 0, 0);
     }
 
+    /** Whether the ballot is a {@link #floor}, and no proposer's. The first floor is {@link Ballot#NONE}. */
+    static boolean isFloor(Ballot ballot) {
+        return ballot.actor() == 0;
+    }
+
     private static Ballot ballotOf(VoteRequest request) {
         return switch (request) {
             case VoteRequest.Look look -> Ballot.NONE;

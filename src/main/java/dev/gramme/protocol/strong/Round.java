@@ -137,7 +137,7 @@ final class Round extends Operation {
         closePoll(Phase.PAUSED);
         outcomes.clear();
         timers.cancel();
-        if (highest.isAbove(Ballot.NONE)) {
+        if (!Acceptor.isFloor(highest)) {
             // Another proposer has outbid this one, perhaps because a sender gave up waiting and sent it the same
             // commands. Proposing them again would only outbid that proposer in turn. So hand back the commands whose
             // offers have ended.
@@ -447,9 +447,14 @@ final class Round extends Operation {
     }
 
     private void outbid(Ballot higher, EventContext event) {
-        event.out().count(MetricEvent.STRONG_OUTBID);
         highest = highest.max(higher);
-        timers.pauseForRival(id, event);
+        if (Acceptor.isFloor(higher)) {
+            // A purge has made the ballot too old. There is no rival to wait for.
+            timers.skipPause(event);
+        } else {
+            event.out().count(MetricEvent.STRONG_OUTBID);
+            timers.pauseForRival(id, event);
+        }
     }
 
     private void fail(PutOutcome.Failed why, EventContext event) {

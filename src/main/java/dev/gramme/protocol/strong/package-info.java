@@ -90,7 +90,8 @@
  * <p>Deletes are purged like all tombstones, when all owners hold the same state and have promised nothing higher. The
  * fence of a purge begins with a time that is later than the ballots of the purged keys. That time is the
  * <em>floor</em> of the partition: an owner promises and accepts no earlier ballot. So a late message brings nothing
- * back, and a new value beats a tombstone that another owner still holds.
+ * back, and a new value beats a tombstone that another owner still holds. A proposer whose ballot has fallen below the
+ * floor prepares a higher one without a pause.
  *
  * <h2>Changes of the ring</h2>
  *

@@ -188,6 +188,32 @@ class ProposingRulesTest {
                 .matches(next -> next.ballot().isAbove(rival));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_proposer_whose_ballot_a_purge_has_outdated_prepares_at_once_and_keeps_its_offers(boolean isOwnPurge) {
+        propose();
+        owners.votes(owners.second);
+        PurgeFence fence = PurgeFence.NONE.next(nodes.wallMillis(), 0);
+        nodes.disks
+                .get(isOwnPurge ? owners.first : owners.second)
+                .apply(new Mutation.Purge(owners.partition, fence, List.of()));
+        nodes.deliver(
+                owners.third,
+                owners.first,
+                new Message.CoordinatePut(++lastId, put(), fence, 0, nodes.wallMillis() + 1));
+        if (!isOwnPurge) {
+            owners.votes(owners.second);
+        }
+        nodes.pass(10);
+
+        assertThat(owners.sent(Message.Declined.class)).isEmpty();
+        assertThat(owners.last(VoteRequest.class)).isInstanceOf(VoteRequest.Prepare.class);
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+        assertThat(outcomes()).hasExactlyElementsOfTypes(PutOutcome.Written.class, PutOutcome.Written.class);
+        assertThat(nodes.count(MetricEvent.STRONG_OUTBID)).isZero();
+    }
+
     @Test
     void a_proposer_that_cannot_accept_its_proposal_does_not_send_it() {
         begin();
