@@ -267,6 +267,7 @@ final class EffectRunner {
                     : cluster.timeline().nowNanos()
                             + localDeadlineNanos
                             - node.now().nanos();
+            cluster.history().storedDocuments().recordSent(message, understood);
             cluster.network().send(node.id(), to, known, understood, deadlineNanos);
         }
     }

@@ -2,16 +2,21 @@ package dev.gramme.sim.history;
 
 import dev.gramme.model.document.DocumentLog;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.engine.SimClock;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.DocumentChange.Kind;
 import dev.gramme.sim.history.KeyMemory.Birth;
 import dev.gramme.sim.history.KeyMemory.Copy;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,16 +27,32 @@ import org.jspecify.annotations.Nullable;
  * field. A version that has both the write and all that its client had read has <em>settled</em> it, and must be exact.
  */
 public final class StoredDocuments {
+    private record SentPut(Key key, Bytes idempotencyKey) {}
+
     private final Documents documents;
     private final Forgetting forgetting;
     private final PurgedStates purged;
     private final NodeTimes times;
+    /** The puts that were forwarded without their {@link PutCommand#unexpired}. */
+    private final Set<SentPut> downgradedPuts = new HashSet<>();
 
     StoredDocuments(Documents documents, Forgetting forgetting, PurgedStates purged, NodeTimes times) {
         this.documents = documents;
         this.forgetting = forgetting;
         this.purged = purged;
         this.times = times;
+    }
+
+    /** @param understood what is left of the message in a format that both its sender and its receiver know */
+    public void recordSent(Message message, Message understood) {
+        if (message instanceof Message.CoordinatePut sent
+                && sent.command() instanceof PutCommand put
+                && put.unexpired() != null
+                && understood instanceof Message.CoordinatePut received
+                && received.command() instanceof PutCommand left
+                && left.unexpired() == null) {
+            downgradedPuts.add(new SentPut(put.key(), put.action().idempotencyKey()));
+        }
     }
 
     public Stream<Version> versionsOf(Key key) {
@@ -111,11 +132,14 @@ public final class StoredDocuments {
                                 log.forgotten().covers(put) && !log.uninformed().contains(put)));
     }
 
-    /** Returns whether an older member may have compared the put with the expired document that its client had read. */
+    /**
+     * Returns whether the put may have been compared with the expired document that its client had read. That happens
+     * if it is forwarded by or to an older member, whose messages can't say what a read has hidden.
+     */
     public boolean mayCompareWithExpired(DocumentChange put, long untilNanos) {
-        return put.write().seen().unexpired() != null
-                && copiesOf(put, untilNanos).stream()
-                        .anyMatch(copy -> copy.birth().hadOlderMembers());
+        return downgradedPuts.contains(
+                        new SentPut(put.write().key(), Bytes.utf8(put.write().name())))
+                && !copiesOf(put, untilNanos).isEmpty();
     }
 
     /** A put writes a new document if the one that its client had read has expired, or was deleted and purged. */
