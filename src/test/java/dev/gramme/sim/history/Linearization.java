@@ -26,7 +26,8 @@ public final class Linearization {
     /** The operations that have taken effect, and the value after them. */
     private record Point(BitSet decided, BitSet undecided, Set<String> value) {}
 
-    private record Seen(BitSet decided, Set<String> value) {}
+    /** A point without what makes no difference: names that nobody has seen count only by their number. */
+    private record Seen(BitSet decided, Set<String> shownNames, int names, boolean mayExpire) {}
 
     /** In the order of their requests. */
     private final List<StrongOperation> decided = new ArrayList<>();
@@ -56,10 +57,17 @@ public final class Linearization {
                 .filter(StrongOperation::hasTwoResults)
                 .findFirst()
                 .map(operation -> "two attempts have different results: " + operation)
-                .or(() -> new Linearization(operations).search());
+                .or(() -> new Linearization(operations).search(/* sparesUnseen= */ true));
     }
 
-    private Optional<String> search() {
+    /**
+     * Searches depth first.
+     *
+     * @param sparesUnseen whether to try all ways with fewer unseen writes before any with more. Otherwise a dead end
+     *     is left only after all combinations of the undecided writes have failed in it.
+     */
+    private Optional<String> search(boolean sparesUnseen) {
+        seen.clear();
         Deque<Point> open = new ArrayDeque<>();
         Point furthest = new Point(new BitSet(), new BitSet(), Set.of());
         open.push(furthest);
@@ -70,10 +78,17 @@ public final class Linearization {
             }
             furthest = point.decided.cardinality() > furthest.decided.cardinality() ? point : furthest;
             if (isNew(point)) {
-                next(point).reversed().forEach(open::push);
+                for (Point next : next(point).reversed()) {
+                    if (sparesUnseen && unseenWrites(next) > unseenWrites(point)) {
+                        open.addLast(next);
+                    } else {
+                        open.push(next);
+                    }
+                }
             }
         }
-        if (!open.isEmpty() && hasOrderWithoutUnseenValues()) {
+        // Many possible repeats of seen writes may have used up the steps before a necessary unseen write was tried.
+        if (!open.isEmpty() && sparesUnseen && search(/* sparesUnseen= */ false).isEmpty()) {
             return Optional.empty();
         }
         Point stuck = furthest;
@@ -86,16 +101,18 @@ public final class Linearization {
                 + " explains what follows the value " + new TreeSet<>(stuck.value) + ": " + left);
     }
 
-    /** An undecided write need never act, and those whose values nobody has seen can use up all steps in a dead end. */
-    private boolean hasOrderWithoutUnseenValues() {
-        seen.clear();
-        return undecided.removeIf(
-                        write -> write.kind() != StrongOperation.Kind.DELETE && !shownNames.contains(write.name()))
-                && search().isEmpty();
+    private long unseenWrites(Point point) {
+        return point.undecided.stream()
+                .filter(i -> !shownNames.contains(undecided.get(i).name()))
+                .count();
     }
 
     private boolean isNew(Point point) {
-        List<BitSet> ways = seen.computeIfAbsent(new Seen(point.decided, point.value), key -> new ArrayList<>());
+        Set<String> shown = new HashSet<>(point.value);
+        shown.retainAll(shownNames);
+        List<BitSet> ways = seen.computeIfAbsent(
+                new Seen(point.decided, shown, point.value.size(), !Collections.disjoint(point.value, brief)),
+                key -> new ArrayList<>());
         return ways.stream().noneMatch(used -> used.stream().allMatch(point.undecided::get))
                 && ways.add(point.undecided);
     }

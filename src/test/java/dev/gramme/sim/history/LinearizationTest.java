@@ -1,14 +1,19 @@
 package dev.gramme.sim.history;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LinearizationTest {
+    private static final StrongOperation.Condition SMALL = StrongOperation.Condition.hasFewerThan(4);
+
     private final List<StrongOperation> history = new ArrayList<>();
 
     private StrongOperation add(
@@ -27,6 +32,11 @@ class LinearizationTest {
 
     private StrongOperation put(String name, StrongOperation.Result result, int from, int to) {
         return add(StrongOperation.Kind.PUT, name, StrongOperation.Condition.NONE, result, from, to);
+    }
+
+    private void patch(
+            String name, StrongOperation.Condition condition, StrongOperation.Result result, int from, int to) {
+        add(StrongOperation.Kind.PATCH, name, condition, result, from, to);
     }
 
     private void read(int from, int to, String... names) {
@@ -90,6 +100,72 @@ class LinearizationTest {
                 4,
                 5);
         assertTrue(isExplained());
+    }
+
+    @Test
+    void a_slow_put_may_act_after_a_patch_that_needs_one_of_many_unseen_writes() {
+        for (int i = 0; i < 12; i++) {
+            put("lost put " + i, StrongOperation.Result.UNKNOWN, 0, 1);
+            add(
+                    StrongOperation.Kind.PUT,
+                    "lost create " + i,
+                    StrongOperation.Condition.ABSENT,
+                    StrongOperation.Result.UNKNOWN,
+                    0,
+                    1);
+            add(
+                    StrongOperation.Kind.DELETE,
+                    "lost delete " + i,
+                    StrongOperation.Condition.NONE,
+                    StrongOperation.Result.UNKNOWN,
+                    0,
+                    1);
+            patch("lost patch " + i, StrongOperation.Condition.NONE, StrongOperation.Result.UNKNOWN, 0, 1);
+            patch("lost small patch " + i, SMALL, StrongOperation.Result.UNKNOWN, 0, 1);
+        }
+        put("slow", StrongOperation.Result.DONE, 2, 7);
+        patch("a", SMALL, StrongOperation.Result.DONE, 3, 4);
+        patch("b", SMALL, StrongOperation.Result.DONE, 5, 6);
+        read(8, 9, "slow");
+        assertTrue(isExplained());
+
+        read(10, 11, "slow", "a");
+        assertFalse(isExplained());
+    }
+
+    @Test
+    void an_order_is_found_for_a_single_copy_that_loses_many_requests_and_answers() {
+        for (int seed = 0; seed < 200; seed++) {
+            history.clear();
+            Random random = new Random(seed);
+            Set<String> value = Set.of();
+            for (int i = 0; i < 150; i++) {
+                value = addRandomOperation(random, i, value);
+            }
+            assertEquals(Optional.empty(), Linearization.violation(history), "history " + seed);
+        }
+    }
+
+    /** Adds an operation that acts, if at all, at a time in the order of its number. Returns the value after it. */
+    private Set<String> addRandomOperation(Random random, int number, Set<String> before) {
+        StrongOperation.Kind kind = StrongOperation.Kind.values()[random.nextInt(StrongOperation.Kind.values().length)];
+        StrongOperation.Condition condition = kind == StrongOperation.Kind.READ || random.nextBoolean()
+                ? StrongOperation.Condition.NONE
+                : kind == StrongOperation.Kind.PATCH ? SMALL : StrongOperation.Condition.ABSENT;
+        int slack = random.nextInt(4) == 0 ? 60 : 5;
+        StrongOperation operation =
+                new StrongOperation("w" + number, kind, condition, 10L * number - random.nextInt(slack));
+        operation.sent();
+        history.add(operation);
+        Set<String> after = operation.after(before);
+        if (random.nextBoolean()) {
+            return after != null && random.nextInt(3) == 0 ? after : before;
+        }
+        operation.answered(
+                after == null ? StrongOperation.Result.REFUSED : StrongOperation.Result.DONE,
+                kind == StrongOperation.Kind.READ ? before : null,
+                10L * number + random.nextInt(slack));
+        return after == null ? before : after;
     }
 
     @Test

@@ -204,9 +204,7 @@ public final class StrongOperation {
 
     Set<String> shownNames() {
         Set<String> names = new TreeSet<>(shown == null ? Set.of() : shown);
-        if (result == Result.DONE) {
-            names.addAll(condition.names);
-        }
+        names.addAll(condition.names);
         return names;
     }
 
