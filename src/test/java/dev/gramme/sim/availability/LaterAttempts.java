@@ -23,6 +23,7 @@ final class LaterAttempts {
     private final Map<Put, Long> firstOfPutNanos = new HashMap<>();
     private final Map<Request, Message.ReplicaPut> requests = new HashMap<>();
     private final Set<NodeId> nodes = new HashSet<>();
+    private final Map<NodeId, Long> longestWaitNanos = new HashMap<>();
 
     void sent(NodeId from, NodeId to, Message.ReplicaPut message, long nowNanos) {
         Put put = new Put(from, message.id());
@@ -30,6 +31,7 @@ final class LaterAttempts {
                 put, first -> beganNanos(from, to, message).orElse(nowNanos));
         if (requests.putIfAbsent(new Request(put, to), message) == null && nowNanos > firstNanos) {
             nodes.add(to);
+            longestWaitNanos.merge(from, nowNanos - firstNanos, Math::max);
         }
     }
 
@@ -48,6 +50,11 @@ final class LaterAttempts {
                         || each.getValue().state().equals(message.state()))
                 .mapToLong(each -> Objects.requireNonNull(firstOfPutNanos.get(each.getKey().put)))
                 .min();
+    }
+
+    /** Returns how long a put of this coordinator had run when it last turned to a further node; 0 if none did. */
+    long longestWaitNanos(NodeId coordinator) {
+        return longestWaitNanos.getOrDefault(coordinator, 0L);
     }
 
     boolean includes(NodeId node) {

@@ -40,6 +40,7 @@ public final class WatchedRequest {
     private final SimCluster cluster;
     private final Recoveries recoveries;
     private final ForwardBacklogs backlogs;
+    private final SlowReplicas slowReplicas;
     private final NodeProcess asked;
     private final PlainRequest request;
     private final long beganNanos;
@@ -60,11 +61,13 @@ public final class WatchedRequest {
             SimCluster cluster,
             Recoveries recoveries,
             ForwardBacklogs backlogs,
+            SlowReplicas slowReplicas,
             NodeProcess asked,
             PlainRequest request) {
         this.cluster = cluster;
         this.recoveries = recoveries;
         this.backlogs = backlogs;
+        this.slowReplicas = slowReplicas;
         this.asked = asked;
         this.request = request;
         this.beganNanos = cluster.timeline().nowNanos();
@@ -262,9 +265,31 @@ public final class WatchedRequest {
         int silentCoordinators = count(hindrances.forwardedTo(), node -> isSilent(node, needsLastResorts));
         boolean hasTime = request.isPut()
                 ? worst.putEndsWithin(
-                        timeout, !hindrances.forwardedTo().isEmpty(), silentCoordinators, needsLastResorts)
+                        timeout,
+                        !hindrances.forwardedTo().isEmpty(),
+                        silentCoordinators,
+                        needsLastResorts,
+                        waitUnderLoadMillis())
                 : worst.getEndsWithin(timeout);
         return hasTime ? null : Excuse.DEADLINE_TOO_SHORT;
+    }
+
+    /** Returns how late the put has turned to a further node, if its coordinator had a reason to wait longer. */
+    private long waitUnderLoadMillis() {
+        return members.stream()
+                .filter(node -> laterAttempts.longestWaitNanos(node) > 0 && hadSlowReplicas(node))
+                .mapToLong(node -> laterAttempts.longestWaitNanos(node) / Timeline.MILLI)
+                .max()
+                .orElse(0);
+    }
+
+    /** A backlog at a hindered node is no reason to pass over the others. */
+    private boolean hadSlowReplicas(NodeId coordinator) {
+        long far = cluster.sites().roundTripMillis();
+        long nowNanos = cluster.timeline().nowNanos();
+        return members.stream()
+                .anyMatch(node -> slowReplicas.hasAnsweredLate(coordinator, node, far, beganNanos, nowNanos)
+                        || (counts(node) && slowReplicas.hadBacklog(coordinator, node, beganNanos, nowNanos)));
     }
 
     /** Whether the asked node may coordinate a put itself after it has forwarded it in vain. */

@@ -21,8 +21,13 @@ record WorstCase(long roundTrip, long far, long delay, int silentOwners, int sil
     /** Slow reads and fsyncs of healthy disks, or a document's wait for its previous version. */
     private static final long LOCAL_WORK = 150;
 
-    /** See {@code ForwardAttempt.timeoutMillis} and {@code VersionSender.startTimer}. */
-    boolean putEndsWithin(long timeout, boolean isForwarded, int silentCoordinators, boolean needsLastResorts) {
+    /**
+     * See {@code ForwardAttempt.timeoutMillis} and {@code VersionSender.startTimer}.
+     *
+     * @param waitUnderLoad when a coordinator with {@link SlowReplicas} turned to its last node; else 0
+     */
+    boolean putEndsWithin(
+            long timeout, boolean isForwarded, int silentCoordinators, boolean needsLastResorts, long waitUnderLoad) {
         // Each refusal takes a round trip, and so does an offer that has ended on its way.
         long left = timeout - (isForwarded ? (refusing + 2) * roundTrip + delay : 0);
         for (int i = 0; i < silentCoordinators; i++) {
@@ -31,10 +36,21 @@ record WorstCase(long roundTrip, long far, long delay, int silentOwners, int sil
         long coordination = roundTrip + delay;
         if (needsLastResorts) {
             int timeouts = Math.min(1, silentOwners) + silentOthers;
-            coordination += refusing * roundTrip + timeouts * (REPLICA_TIMEOUT + far + LATE_TIMER);
+            long idleWait = timeouts * (REPLICA_TIMEOUT + far + LATE_TIMER);
+            long loadedWait = Math.min(waitUnderLoad, longestWaitUnderLoad(timeout, timeouts));
+            coordination += refusing * roundTrip + Math.max(idleWait, loadedWait);
         }
         // The asked node may give up on a working coordinator after half of the time, and begin again itself.
         return left >= (isForwarded ? 2 * coordination : coordination + roundTrip) + LOCAL_WORK;
+    }
+
+    /** Under load, each timeout takes at most three quarters of the remaining time. */
+    private static long longestWaitUnderLoad(long timeout, int timeouts) {
+        long left = timeout;
+        for (int i = 0; i < timeouts; i++) {
+            left = left / 4 - LATE_TIMER;
+        }
+        return timeout - left;
     }
 
     /**

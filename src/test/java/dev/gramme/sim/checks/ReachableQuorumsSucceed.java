@@ -11,6 +11,7 @@ import dev.gramme.sim.availability.ActiveFaults;
 import dev.gramme.sim.availability.ForwardBacklogs;
 import dev.gramme.sim.availability.PlainRequest;
 import dev.gramme.sim.availability.Recoveries;
+import dev.gramme.sim.availability.SlowReplicas;
 import dev.gramme.sim.availability.WatchedRequest;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
@@ -38,6 +39,7 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
     private final SimCluster cluster;
     private final Recoveries recoveries;
     private final ForwardBacklogs backlogs = new ForwardBacklogs();
+    private final SlowReplicas slowReplicas = new SlowReplicas();
     private final Set<WatchedRequest> inFlight = new LinkedHashSet<>();
     private boolean hasBegun;
 
@@ -84,6 +86,8 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
             default -> {
                 long lateOrLost = cluster.network().isConnected(from, to) ? lateMillis : SimNetwork.Observer.LOST;
                 backlogs.sent(from, to, message, lateOrLost, cluster.timeline().nowNanos());
+                slowReplicas.sent(
+                        from, to, message, lateOrLost, cluster.timeline().nowNanos());
                 inFlight.forEach(request -> request.sent(from, to, message, lateMillis));
                 cluster.strongMajorities().sent(from, to, message, lateMillis);
             }
@@ -126,6 +130,7 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
                     cluster,
                     recoveries,
                     backlogs,
+                    slowReplicas,
                     asked,
                     new PlainRequest(command, cluster.partitionOf(command.key())));
             inFlight.add(begun);
