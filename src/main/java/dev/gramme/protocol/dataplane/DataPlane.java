@@ -10,6 +10,7 @@ import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.ForegroundLatency;
@@ -155,6 +156,11 @@ public final class DataPlane {
      */
     public int requestsInFlight() {
         return parts.coordinator.requestsInFlight() + parts.writerDelay.heldAnswers();
+    }
+
+    /** Returns how long the present load lets a healthy node take for such a request; 0 without load. */
+    public long underLoadMillis(RequestKind kind, long nowNanos) {
+        return parts.hedging.usual(kind).underLoadMillis(nowNanos);
     }
 
     /**

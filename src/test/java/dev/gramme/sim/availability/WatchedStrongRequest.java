@@ -1,11 +1,13 @@
 package dev.gramme.sim.availability;
 
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Ballot;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
@@ -42,7 +44,12 @@ public final class WatchedStrongRequest {
     private final NodeProcess asked;
     private final Key key;
     private final int partition;
+    private final boolean isWrite;
     private final int timeoutMillis;
+
+    /** The node divides this time among the proposers, even if the client gives up sooner. */
+    private final int nodeTimeoutMillis;
+
     private final long beganNanos;
     private final boolean beganCalm;
     private final Hindrances hindrances;
@@ -57,6 +64,9 @@ public final class WatchedStrongRequest {
     /** When each proposer last told the asked node to keep waiting. */
     private final Map<NodeId, Long> progressNanos = new HashMap<>();
 
+    /** How long the load let each proposer take when the asked node forwarded to it. */
+    private final Map<NodeId, Long> underLoadMillis = new HashMap<>();
+
     private long hopMillis;
     private boolean isCrowded;
 
@@ -66,14 +76,17 @@ public final class WatchedStrongRequest {
             NodeProcess asked,
             Key key,
             boolean isWrite,
-            int timeoutMillis) {
+            int timeoutMillis,
+            RequestOptions options) {
         this.cluster = cluster;
         this.recoveries = cluster.reachableQuorums().recoveries();
         this.missedVotes = missedVotes;
         this.asked = asked;
         this.key = key;
         this.partition = cluster.partitionOf(key);
+        this.isWrite = isWrite;
         this.timeoutMillis = timeoutMillis;
+        this.nodeTimeoutMillis = options.timeoutMillis();
         this.beganNanos = cluster.timeline().nowNanos();
         recoveries.observe();
         this.beganCalm = recoveries.isCalmFor(asked.node());
@@ -152,10 +165,8 @@ public final class WatchedStrongRequest {
             if (about instanceof VoteRequest.Prepare prepare) {
                 prepared.add(prepare.ballot());
             }
-            if (about instanceof Message.CoordinatePut
-                    && from.equals(asked.node())
-                    && hindrances.forwardedTo().add(to)) {
-                observe();
+            if (about instanceof Message.CoordinatePut && from.equals(asked.node())) {
+                forwardedTo(to);
             }
             hindrances.noteMessage(to, lateMillis);
         } else if (message instanceof Message.KeyReply reply
@@ -165,6 +176,17 @@ public final class WatchedStrongRequest {
                 progressNanos.put(from, cluster.timeline().nowNanos());
             }
             hindrances.noteMessage(from, lateMillis);
+        }
+    }
+
+    /** See {@code ForwardRules.underLoadMillis}. */
+    private void forwardedTo(NodeId proposer) {
+        List<RequestKind> kinds = isWrite
+                ? List.of(RequestKind.PROPOSAL, RequestKind.STORE)
+                : List.of(RequestKind.FORWARDED_READ, RequestKind.STORE, RequestKind.READ);
+        kinds.forEach(kind -> underLoadMillis.merge(proposer, asked.underLoadMillis(key, kind), Math::max));
+        if (hindrances.forwardedTo().add(proposer)) {
+            observe();
         }
     }
 
@@ -223,10 +245,15 @@ public final class WatchedStrongRequest {
                 .mapToLong(node -> (progressNanos.get(node) - beganNanos) / Timeline.MILLI)
                 .max()
                 .orElse(-1);
-        if (!worst.proposalEndsWithin(timeoutMillis, progressMillis, 0)) {
+        long loadMillis = silent.stream()
+                .mapToLong(node -> underLoadMillis.getOrDefault(node, 0L))
+                .max()
+                .orElse(0);
+        WorstCase.Takeover takeover = new WorstCase.Takeover(nodeTimeoutMillis, loadMillis, progressMillis);
+        if (!worst.proposalEndsWithin(timeoutMillis, takeover, 0)) {
             return Excuse.DEADLINE_TOO_SHORT;
         }
-        return worst.proposalEndsWithin(timeoutMillis, progressMillis, Math.max(0, prepared.size() - 1))
+        return worst.proposalEndsWithin(timeoutMillis, takeover, Math.max(0, prepared.size() - 1))
                 ? null
                 : Excuse.PROPOSERS_COMPETED;
     }

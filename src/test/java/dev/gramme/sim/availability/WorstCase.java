@@ -22,6 +22,15 @@ record WorstCase(long roundTrip, long far, long delay, int silentOwners, int sil
     private static final long LOCAL_WORK = 150;
 
     /**
+     * What decides how long the asked node waits for a silent proposer.
+     *
+     * @param nodeTimeout the timeout that the request carries, which is longer than the client's if that gives up early
+     * @param underLoad how long the load let a healthy proposer take; 0 without load
+     * @param progress when a silent proposer last reported progress; negative if none did
+     */
+    record Takeover(long nodeTimeout, long underLoad, long progress) {}
+
+    /**
      * See {@code ForwardAttempt.timeoutMillis} and {@code VersionSender.startTimer}.
      *
      * @param waitUnderLoad when a coordinator with {@link SlowReplicas} turned to its last node; else 0
@@ -54,17 +63,19 @@ record WorstCase(long roundTrip, long far, long delay, int silentOwners, int sil
     }
 
     /**
-     * A silent proposer costs at most half of the remaining time, or a timeout from its last report of progress. Then
-     * the next one ends its current round, and needs two polls.
+     * A silent proposer costs at most half of the remaining time, or a timeout from its last report of progress. Only
+     * under load does it cost more than half of the time that the client still waits. Then the next one ends its
+     * current round, and needs two polls.
      *
-     * @param progressMillis when a silent proposer last reported progress; negative if none did
      * @param rivalBallots each makes a proposer pause and begin again, but the growing pauses must end a duel
      */
-    boolean proposalEndsWithin(long timeout, long progressMillis, int rivalBallots) {
+    boolean proposalEndsWithin(long timeout, Takeover takeover, int rivalBallots) {
         long left = timeout - refusing * roundTrip;
         for (int i = 0; i < silentOwners; i++) {
-            long reported = i == 0 && progressMillis >= 0 ? progressMillis + REPLICA_TIMEOUT + 4 * far : 0;
-            left -= Math.max(reported, Math.max(left / 2, 4 * far)) + LATE_TIMER;
+            long reported = i == 0 && takeover.progress >= 0 ? takeover.progress + REPLICA_TIMEOUT + 4 * far : 0;
+            long leftAtNode = left + takeover.nodeTimeout - timeout;
+            long loaded = Math.min(leftAtNode / 2, takeover.underLoad + 4 * far);
+            left -= Math.max(Math.max(reported, loaded), Math.max(left / 2, 4 * far)) + LATE_TIMER;
         }
         long poll = roundTrip + delay;
         long duel = Math.min(rivalBallots * (RIVAL_PAUSE + 2 * far + 2 * poll), 4 * RIVAL_PAUSE + 20 * poll);

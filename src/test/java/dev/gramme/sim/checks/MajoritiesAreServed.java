@@ -1,5 +1,6 @@
 package dev.gramme.sim.checks;
 
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
@@ -31,10 +32,15 @@ public final class MajoritiesAreServed extends LiveChecker {
         this.missedVotes = new MissedVotes(cluster);
     }
 
-    /** Call this when a request is sent, and one method of the result when it ends. */
-    public Watch watch(NodeProcess asked, Key key, boolean isWrite, int timeoutMillis) {
+    /**
+     * Call this when a request is sent, and one method of the result when it ends.
+     *
+     * @param timeoutMillis within which the client expects a decision
+     * @param options what the node is told, which may be a longer timeout
+     */
+    public Watch watch(NodeProcess asked, Key key, boolean isWrite, int timeoutMillis, RequestOptions options) {
         WatchedStrongRequest request =
-                new WatchedStrongRequest(cluster, missedVotes, asked, key, isWrite, timeoutMillis);
+                new WatchedStrongRequest(cluster, missedVotes, asked, key, isWrite, timeoutMillis, options);
         inFlight.add(request);
         return new Watch(request, asked.node());
     }

@@ -37,6 +37,7 @@ import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Event;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.background.BackgroundWork;
+import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.DataEffect;
@@ -508,6 +509,11 @@ public final class NodeProcess {
     /** The same for the loop that handles this key. */
     public int requestsInFlight(Key key) {
         return planes.get(loopOf(key)).requestsInFlight();
+    }
+
+    /** Returns how long the loop of this key lets a healthy node take, by the latencies that it has measured. */
+    public long underLoadMillis(Key key, RequestKind kind) {
+        return planes.get(loopOf(key)).underLoadMillis(kind, node.now().nanos());
     }
 
     public void post(ControlEvent event) {

@@ -8,6 +8,7 @@ import dev.gramme.model.item.ItemWrite.Returned;
 import dev.gramme.model.item.ItemWrites;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
@@ -218,7 +219,12 @@ public final class ItemClient {
         long askedNanos = timeline.nowNanos();
         MajoritiesAreServed.Watch watch = Bucket.isStrong(call.key())
                 ? cluster.strongMajorities()
-                        .watch(process, call.key(), /* isWrite= */ true, (int) (TIMEOUT_NANOS / Timeline.MILLI))
+                        .watch(
+                                process,
+                                call.key(),
+                                /* isWrite= */ true,
+                                (int) (TIMEOUT_NANOS / Timeline.MILLI),
+                                RequestOptions.DEFAULT)
                 : null;
         Returned returned = call.write().shown().returned();
         AwaitedResult awaited = new AwaitedResult(cluster);

@@ -219,7 +219,7 @@ public final class StrongClient {
     private void read(NodeProcess process, Key key) {
         StrongOperation read = record(key, StrongOperation.Kind.READ, StrongOperation.Condition.NONE);
         MajoritiesAreServed.Watch watch =
-                cluster.strongMajorities().watch(process, key, /* isWrite= */ false, timeoutMillis);
+                cluster.strongMajorities().watch(process, key, /* isWrite= */ false, timeoutMillis, options);
         read.sent();
         new ReplyOrTimeout<GetOutcome>(timeline, timeoutNanos(), outcome -> {
                     if (outcome instanceof GetOutcome.Read found) {
@@ -300,7 +300,7 @@ public final class StrongClient {
     /** @param untilNanos when the last attempt must have begun */
     private void attempt(NodeProcess process, StrongOperation write, PutCommand command, int number, long untilNanos) {
         MajoritiesAreServed.Watch watch =
-                cluster.strongMajorities().watch(process, command.key(), /* isWrite= */ true, timeoutMillis);
+                cluster.strongMajorities().watch(process, command.key(), /* isWrite= */ true, timeoutMillis, options);
         write.sent();
         new ReplyOrTimeout<PutOutcome>(timeline, timeoutNanos(), outcome -> {
                     StrongOperation.Result result = resultOf(outcome);
