@@ -246,5 +246,8 @@ public final class Formats {
     /** Answers to pings that say that the sender's disk lacks some of its bucket properties. */
     public static final int UNSAVED_BUCKETS = 19;
 
+    /** No new message: such members keep a strong key's proposer until the change that removes it is locked. */
+    public static final int STEADY_PROPOSERS = 19;
+
     private Formats() {}
 }

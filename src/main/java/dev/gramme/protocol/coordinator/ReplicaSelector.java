@@ -3,9 +3,12 @@ package dev.gramme.protocol.coordinator;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.PurgeFences;
@@ -157,15 +160,25 @@ public final class ReplicaSelector {
     private static List<NodeId> proposers(ClusterView view, int partition, Predicate<NodeId> isSlow) {
         List<NodeId> owners = new ArrayList<>(view.topology().settled().owners(partition));
         owners.removeIf(owner -> !view.mayAnswer(owner));
-        // Suspects come last, and before them owners with a full disk, which can still read. An owner that leaves comes
-        // after those that stay, because nodes that have ended the ring change refuse it. That ranks only the writable
-        // owners: the others are last resorts anyway, whether or not they leave.
+        Ring preferred = ringOfProposers(view);
+        // Suspects come last, and before them owners with a full disk, which can still read. An owner that is about to
+        // leave comes after those that stay. That ranks only the writable owners: the others are last resorts anyway.
         owners.sort(Comparator.comparing((NodeId owner) -> !view.isReadable(owner))
                 .thenComparing(owner -> !view.isWritable(owner))
-                .thenComparing(owner ->
-                        view.isWritable(owner) && !view.topology().latest().owns(owner, partition))
+                .thenComparing(owner -> view.isWritable(owner) && !preferred.owns(owner, partition))
                 .thenComparing(isSlow::test));
         return owners;
+    }
+
+    /**
+     * Returns the ring whose owners should propose. Nodes that have ended a ring change refuse an owner that has left,
+     * so another must take over before that. But the two compete at each handover, so it waits until the change is
+     * locked and can't be withdrawn. Older members turn to the other owner at once, and all must choose alike.
+     */
+    private static Ring ringOfProposers(ClusterView view) {
+        Topology topology = view.topology();
+        boolean isLocked = topology.phase() instanceof Phase phase && phase.isAtLeast(Phase.LOCKED);
+        return isLocked || !view.noneLacks(Formats.STEADY_PROPOSERS) ? topology.latest() : topology.settled();
     }
 
     /** Returns the nodes that are up, with the client's preferred owner and then this node moved to the front. */

@@ -101,6 +101,8 @@
  * old ones had. If the set of owners shrinks, each of the new owners takes the values and promises of all remaining
  * old ones. Half of the old owners include one of every majority, so the other half may be removed by force.
  *
+ * <p>An owner that leaves remains the proposer until the change is locked, so a withdrawn change causes no rivalry.
+ *
  * <p>A new owner votes before it has the partition, because the old majority knows what it lacks. If its partition is
  * incomplete, its vote counts only until the asking node reads from the new owners: from then on other nodes may ask
  * the new owners alone. It may also have lost votes with its disk, so it copies from all old owners, among which the
