@@ -236,7 +236,7 @@ class PutsAtTransitionEdgesTest {
         five.nodes.bucket("b", ConflictPolicy.STRONG);
         five.propose(five.nodes.ids.subList(2, 5));
         Key key = movingTwoPlaces(five);
-        NodeId proposer = stayingOwners(five, key).getFirst();
+        NodeId proposer = five.nodes.owners(key).getFirst();
         five.setPhase(proposer, null, false, new BitSet());
         five.nodes.ids.stream()
                 .filter(id -> !five.nodes.owners(key).contains(id))
