@@ -168,6 +168,7 @@ public final class Simulation {
             return;
         }
         faultInjector.heal();
+        report(ClusterConverges.class, faultInjector.ringChanges().finishGrowth());
         report(ClusterConverges.class, replicaChanges.finish());
         cluster.statefulSet().ifPresent(set -> report(PodsFollowTheirSize.class, set.settleAndCheck()));
         advance(SETTLE_NANOS);

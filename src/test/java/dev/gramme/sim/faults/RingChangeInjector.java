@@ -30,6 +30,7 @@ public final class RingChangeInjector {
     private static final List<Integer> WEIGHTS = List.of(50, 100, 150, 200, 400);
     private static final long POLL_NANOS = 20 * Timeline.MILLI;
     private static final int MAX_POLLS = 400;
+    private static final long GROWTH_LIMIT_NANOS = 120 * Timeline.SECOND;
     private static final Predicate<NodeId> ANYWHERE = node -> true;
 
     private final SimCluster cluster;
@@ -62,6 +63,29 @@ public final class RingChangeInjector {
             joiningNode.start();
             timeline.after(Timeline.SECOND, () -> run(List.of(), ANYWHERE, () -> isMember(joiningNode.id())));
         }
+    }
+
+    /**
+     * Completes the growth of a cluster whose founder was wiped. The faults may have outlasted the operator's attempts,
+     * or a committed join may have been cancelled or lost with the disk, and a lone founder can't serve W = 2. Returns
+     * a finding if the healed cluster does not grow.
+     */
+    public List<String> finishGrowth() {
+        int wanted = cluster.scenario().fewestMembers();
+        BooleanSupplier hasGrown = () -> !cluster.scenario().has(Fault.WIPE_FOUNDER)
+                || cluster.rings().settled().members().size() >= wanted;
+        BooleanSupplier hasTime = cluster.transferProgress().timeoutUnderLoad(GROWTH_LIMIT_NANOS);
+        while (!hasGrown.getAsBoolean() && hasTime.getAsBoolean()) {
+            long untilNanos = timeline.nowNanos() + 2 * Timeline.SECOND;
+            operator.run(new Operator.Task(
+                    List.of(List.of()),
+                    ANYWHERE,
+                    () -> timeline.nowNanos() >= untilNanos || isChanging() || hasGrown.getAsBoolean()));
+            timeline.runUntil(untilNanos);
+        }
+        return hasGrown.getAsBoolean()
+                ? List.of()
+                : List.of("without faults, the ring does not grow to " + wanted + " members");
     }
 
     void leave(Randomness dice) {
@@ -277,11 +301,15 @@ public final class RingChangeInjector {
     }
 
     private void whenChanging(int polls, Runnable then) {
-        if (cluster.serving().stream().anyMatch(p -> p.topology().target() != null)) {
+        if (isChanging()) {
             then.run();
         } else if (polls > 0) {
             timeline.after(POLL_NANOS, () -> whenChanging(polls - 1, then));
         }
+    }
+
+    private boolean isChanging() {
+        return cluster.serving().stream().anyMatch(p -> p.topology().target() != null);
     }
 
     private void run(List<ClusterCommand.Stage> stages, Predicate<NodeId> contacts, BooleanSupplier done) {
