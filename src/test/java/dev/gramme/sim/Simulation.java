@@ -190,6 +190,7 @@ public final class Simulation {
         cluster.ringChangeRules().ringSettled();
         cluster.rollbacks().converged();
         cluster.separation().checkOneId(cluster);
+        cluster.history().losses().recordConvergence(cluster.timeline().nowNanos());
         cluster.readability().hintsDelivered();
         traffic.checkByRequests();
         if (cluster.scenario().has(Feature.IDLE_DAY)) {

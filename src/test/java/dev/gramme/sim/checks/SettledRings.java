@@ -1,6 +1,7 @@
 package dev.gramme.sim.checks;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingDiff;
 import dev.gramme.model.ring.RingMember;
@@ -48,6 +49,14 @@ public final class SettledRings extends LiveChecker {
         Ring ring = next.settled();
         if (ring.version() < before.settled().version()) {
             addFinding(node.id() + " returned from ring " + before.settled().version() + " to " + ring.version());
+        }
+        if (before.proposal() instanceof Proposal earlier
+                && (next.proposal() == null || !next.proposal().id().equals(earlier.id()))
+                && ring.version() <= earlier.target().version()
+                && ring.hash() != earlier.target().hash()
+                && before.settled().version() > 0
+                && before.settled().owners(0).size() == 1) {
+            cluster.history().losses().recordAbandonedGrowth(nowNanos());
         }
         if (ring.version() > 0) {
             Ring known = settled.putIfAbsent(ring.version(), ring);

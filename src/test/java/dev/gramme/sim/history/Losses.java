@@ -88,6 +88,11 @@ public final class Losses {
     private final Removals removals = new Removals(this);
     private @Nullable Disks disks;
 
+    /** When a node last gave up a change of a ring with sole owners, because it was cancelled or superseded. */
+    private long abandonedNanos = Long.MIN_VALUE;
+
+    private long convergedNanos = NEVER;
+
     Losses(int replicas, long maxUnsyncedNanos) {
         this.replicas = replicas;
         this.maxUnsyncedNanos = maxUnsyncedNanos;
@@ -221,10 +226,37 @@ public final class Losses {
         boolean isSoleOwnerLost = lostDisks > 0 && disks != null && disks.hadSoleOwnersSince(readFromNanos);
         if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, readNanos)
                 || isSoleOwnerLost
+                || isStranded(holders, invokedNanos, readFromNanos, readNanos)
                 || rollbacks.hide(holders, invokedNanos, readFromNanos, readNanos, lostDisks > 1)) {
             return Excuse.COPIES_LOST;
         }
         return crashesBeforeSync(invokedNanos, answeredNanos) > 0 ? Excuse.NOT_YET_SYNCED : null;
+    }
+
+    /**
+     * Whether the only owner of a write lost it, and the change whose new owners had the other copies was abandoned.
+     * The ring may then grow from the empty owner before these copies return. The partition is lost, so its values may
+     * be outdated ({@code repair-and-scrub.md}).
+     */
+    private boolean isStranded(Predicate<Holdings> holders, long invokedNanos, long readFromNanos, long readNanos) {
+        return abandonedNanos >= invokedNanos
+                && readFromNanos < convergedNanos
+                && losses.stream()
+                        .filter(loss -> loss.atNanos >= invokedNanos && loss.atNanos <= readNanos)
+                        .anyMatch(loss -> loss.ofOwners.get(loss.node) instanceof Holdings owned
+                                && holders.test(owned)
+                                && holders.test(loss.held)
+                                && Objects.requireNonNull(disks).hadSoleOwnersSince(loss.atNanos));
+    }
+
+    /** Records that a node gives up a change of a ring in which each key has a single owner. */
+    public void recordAbandonedGrowth(long nowNanos) {
+        abandonedNanos = nowNanos;
+    }
+
+    /** Records that the faults are over, and all copies have reached their owners. */
+    public void recordConvergence(long nowNanos) {
+        convergedNanos = nowNanos;
     }
 
     /** Returns why something that only this node had at that time may be gone; else null. */

@@ -94,6 +94,21 @@ class LossesTest {
     }
 
     @Test
+    void a_grown_ring_may_miss_what_its_founder_lost_only_after_an_abandoned_change_and_until_it_converges() {
+        losses.inspectDisksWith(new OtherOwner(true, 12));
+        lose("n1", KEY, WRITE);
+        losses.recordAbandonedGrowth(0);
+        assertThat(excuseForReadAt(WRITE, 13)).isNull();
+
+        losses.recordAbandonedGrowth(11);
+        losses.recordConvergence(15);
+        assertThat(excuseForReadAt(WRITE, 13)).isEqualTo(Excuse.COPIES_LOST);
+        assertThat(excuseForReadAt(new Dot(8, 1), 13)).isNull();
+        assertThat(excuseForReadAt(WRITE, 15)).isNull();
+        assertThat(excuseAt(2)).isNull();
+    }
+
+    @Test
     void a_rollback_loses_votes_only_for_its_keys_and_once_the_disk_is_trusted() {
         losses.rollbacks().add(FIRST, HELD, 1, 10);
         assertThat(losses.excuseForStrongKey(KEY)).isNull();
@@ -155,7 +170,12 @@ class LossesTest {
         return losses.excuseForMissing(Holdings.withVersion(KEY, dot), w, invokedNanos, invokedNanos + 1, 20);
     }
 
-    private record OtherOwner(boolean staysOwner) implements Losses.Disks {
+    /** @param soleUntilNanos until when each key had a single owner */
+    private record OtherOwner(boolean staysOwner, long soleUntilNanos) implements Losses.Disks {
+        OtherOwner(boolean staysOwner) {
+            this(staysOwner, -1);
+        }
+
         @Override
         public Holdings heldBy(NodeId node) {
             return HELD;
@@ -173,13 +193,17 @@ class LossesTest {
 
         @Override
         public boolean hadSoleOwnersSince(long nanos) {
-            return false;
+            return nanos <= soleUntilNanos;
         }
 
         @Override
         public boolean agreeOn(Key key) {
             return true;
         }
+    }
+
+    private @Nullable Excuse excuseForReadAt(Dot dot, long nanos) {
+        return losses.excuseForMissing(Holdings.withVersion(KEY, dot), 2, 1, 2, nanos, nanos);
     }
 
     private @Nullable Excuse excuseForVersion() {
