@@ -510,6 +510,7 @@ final class Round extends Operation {
                 reportProgress(event);
             }
         }
+        timers.reviewPause(event);
         if (timers.isPauseOver(event)) {
             begin(event);
         } else if (poll != null) {

@@ -33,10 +33,14 @@ final class RoundTimers {
     private static final long FIRST_OUTBID_PAUSE_MILLIS = 5;
     private static final long MAX_OUTBID_PAUSE_MILLIS = 160;
 
+    /** The longest wait for the polls of a rival, in replica timeouts. */
+    private static final int MAX_RIVAL_TIMEOUTS = 16;
+
     private final long replicaTimeoutMillis;
     private final VoteLatency voteLatency;
     private final UsualLatency otherVotes;
     private final Backoff repeats;
+    private final Backoff rivalLimits;
     private final Backoff lostPauses = new Backoff(LOST_PAUSE_MILLIS, LOST_PAUSE_MILLIS << MAX_LOST_POLLS);
     private final Backoff outbidPauses = new Backoff(FIRST_OUTBID_PAUSE_MILLIS, MAX_OUTBID_PAUSE_MILLIS);
 
@@ -58,16 +62,23 @@ final class RoundTimers {
     /** The end of a pause, or of lingering. */
     private long pauseEndNanos = NEVER;
 
+    /** When the pause for a rival would end if votes took no time. */
+    private long shortestPauseEndNanos;
+
+    /** When to {@link #reviewPause}; {@link #NEVER} unless the round pauses for a rival. */
+    private long reviewNanos = NEVER;
+
     RoundTimers(long replicaTimeoutMillis, VoteLatency voteLatency, UsualLatency otherVotes) {
         this.replicaTimeoutMillis = replicaTimeoutMillis;
         this.voteLatency = voteLatency;
         this.otherVotes = otherVotes;
         this.repeats = new Backoff(FIRST_REPEAT_MILLIS, replicaTimeoutMillis);
+        this.rivalLimits = new Backoff(replicaTimeoutMillis, MAX_RIVAL_TIMEOUTS * replicaTimeoutMillis);
     }
 
     /** Stops the pause and the repeats. */
     void cancel() {
-        pauseEndNanos = NEVER;
+        pauseUntil(NEVER);
         repeatNanos = NEVER;
     }
 
@@ -147,7 +158,7 @@ final class RoundTimers {
 
     /** Lets the round begin again as soon as it is woken. */
     void skipPause(EventContext event) {
-        pauseEndNanos = event.nanosIn(0);
+        pauseUntil(event.nanosIn(0));
     }
 
     boolean mayRetryLostPoll() {
@@ -156,24 +167,49 @@ final class RoundTimers {
 
     void pauseAfterLostPoll(EventContext event) {
         lostPolls++;
-        pauseEndNanos = event.nanosIn(lostPauses.nextMillis());
+        pauseUntil(event.nanosIn(lostPauses.nextMillis()));
     }
 
     /** Pauses for a time that differs among proposers, and grows while they keep getting in each other's way. */
     void pauseForRival(long roundId, EventContext event) {
-        // Give the rival time to finish two polls, each of which waits for its disk and for another owner. This node's
-        // own votes serve as the estimate. But its disk may have stalled while the rival's has not, so the estimate
-        // stays between once and twice the latency of the other owners' votes.
+        shortestPauseEndNanos = event.nanosIn(slowMillis + outbidPauses.nextJitteredMillis(roundId + event.nanos()));
+        // Votes may have taken seconds because of a fault that has just ended, and all commands for the key wait for
+        // this pause. So it gets that long only if shorter ones have not ended the rivalry.
+        pauseEndNanos = shortestPauseEndNanos + rivalLimits.nextMillis() * EventContext.NANOS_PER_MILLI;
+        shortenPause(event);
+    }
+
+    /** Votes for other keys may have shown that the owners are fast again, so the rival needs less time. */
+    void reviewPause(EventContext event) {
+        if (event.nanos() >= reviewNanos) {
+            shortenPause(event);
+        }
+    }
+
+    private void shortenPause(EventContext event) {
+        pauseEndNanos = Math.min(pauseEndNanos, shortestPauseEndNanos + rivalNanos(event));
+        reviewNanos = Math.max(shortestPauseEndNanos, event.nanosIn(replicaTimeoutMillis / 4));
+    }
+
+    /**
+     * Returns how long a rival needs for two polls, each of which waits for its disk and for another owner. This node's
+     * own votes serve as the estimate. But its disk may have stalled while the rival's has not, so the estimate stays
+     * between once and twice the latency of the other owners' votes.
+     */
+    private long rivalNanos(EventContext event) {
         long othersNanos = otherVotes.meanNanos();
         long ownNanos = voteLatency.recentNanos(event.nanos());
-        long rivalNanos = 2 * (othersNanos == 0 ? ownNanos : Math.clamp(ownNanos, othersNanos, 2 * othersNanos));
-        long jitteredMillis = outbidPauses.nextJitteredMillis(roundId + event.nanos());
-        pauseEndNanos = event.nanosIn(slowMillis + jitteredMillis) + rivalNanos;
+        return 2 * (othersNanos == 0 ? ownNanos : Math.clamp(ownNanos, othersNanos, 2 * othersNanos));
     }
 
     /** Starts or prolongs the wait for votes that come after the decision. */
     void linger(EventContext event) {
-        pauseEndNanos = timeoutNanos(event);
+        pauseUntil(timeoutNanos(event));
+    }
+
+    private void pauseUntil(long nanos) {
+        pauseEndNanos = nanos;
+        reviewNanos = NEVER;
     }
 
     boolean isPausing() {
@@ -186,9 +222,10 @@ final class RoundTimers {
 
     /** Returns when the next timer is due. Repeats and reports count only while a poll is open. */
     long nextNanos(boolean hasOpenPoll) {
+        long pauseNanos = Math.min(pauseEndNanos, reviewNanos);
         return hasOpenPoll
-                ? Math.min(Math.min(pauseEndNanos, resignNanos), Math.min(repeatNanos, reportNanos))
-                : pauseEndNanos;
+                ? Math.min(Math.min(pauseNanos, resignNanos), Math.min(repeatNanos, reportNanos))
+                : pauseNanos;
     }
 
     private long timeoutNanos(EventContext event) {
