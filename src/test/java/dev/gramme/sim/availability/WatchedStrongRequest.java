@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
  * its deadline leaves time to take over from each silent proposer.
  */
 public final class WatchedStrongRequest {
-    /** Once all nodes agree on who is up, neither rivals nor a ring change may hold a request up for this long. */
-    private static final int AMPLE_MILLIS = 2_000;
-
     private final SimCluster cluster;
     private final Recoveries recoveries;
     private final MissedVotes missedVotes;
@@ -229,17 +226,18 @@ public final class WatchedStrongRequest {
 
     private @Nullable Excuse excuseByTime(long delayMillis) {
         List<NodeId> silent = involved.stream().filter(this::maySilentlyPropose).toList();
-        if (silent.isEmpty() && delayMillis == 0 && timeoutMillis >= AMPLE_MILLIS && isCalm()) {
-            return null;
-        }
-        if (rings.size() > 1) {
-            return Excuse.NOT_IN_RING;
-        }
         long far = cluster.sites().roundTripMillis();
         int refusing = (int) involved.stream()
                 .filter(node -> !isUnhindered(node) && !hindrances.mayBeSilent(node))
                 .count();
         WorstCase worst = new WorstCase(2 * hopMillis + far, far, delayMillis, silent.size(), 0, refusing);
+        int rivalBallots = Math.max(0, prepared.size() - 1);
+        if (silent.isEmpty() && delayMillis == 0 && worst.isAmple(timeoutMillis, rivalBallots) && isCalm()) {
+            return null;
+        }
+        if (rings.size() > 1) {
+            return Excuse.NOT_IN_RING;
+        }
         long progressMillis = silent.stream()
                 .filter(progressNanos::containsKey)
                 .mapToLong(node -> (progressNanos.get(node) - beganNanos) / Timeline.MILLI)
@@ -253,9 +251,7 @@ public final class WatchedStrongRequest {
         if (!worst.proposalEndsWithin(timeoutMillis, takeover, 0)) {
             return Excuse.DEADLINE_TOO_SHORT;
         }
-        return worst.proposalEndsWithin(timeoutMillis, takeover, Math.max(0, prepared.size() - 1))
-                ? null
-                : Excuse.PROPOSERS_COMPETED;
+        return worst.proposalEndsWithin(timeoutMillis, takeover, rivalBallots) ? null : Excuse.PROPOSERS_COMPETED;
     }
 
     /** A suspect is asked before a healthy owner only if that is suspected too. */

@@ -18,6 +18,9 @@ record WorstCase(long roundTrip, long far, long delay, int silentOwners, int sil
     private static final long RIVAL_PAUSE = 160;
     private static final long LATE_TIMER = 50;
 
+    /** On a fast, calm network, neither rivals nor a ring change may hold up a strong request for this long. */
+    private static final long AMPLE = 2_000;
+
     /** Slow reads and fsyncs of healthy disks, or a document's wait for its previous version. */
     private static final long LOCAL_WORK = 150;
 
@@ -77,9 +80,22 @@ record WorstCase(long roundTrip, long far, long delay, int silentOwners, int sil
             long loaded = Math.min(leftAtNode / 2, takeover.underLoad + 4 * far);
             left -= Math.max(Math.max(reported, loaded), Math.max(left / 2, 4 * far)) + LATE_TIMER;
         }
+        return left >= proposalMillis(rivalBallots);
+    }
+
+    /**
+     * Whether a strong request must be decided once all nodes agree on who is up, whatever rivals and ring changes do.
+     * A change that moves the key to another proposer may cost one duel, which takes longer between distant nodes. If a
+     * rival has appeared, the timeout must have room for that duel, but for no second one.
+     */
+    boolean isAmple(long timeout, int rivalBallots) {
+        return timeout >= Math.max(AMPLE, rivalBallots == 0 ? 0 : proposalMillis(1));
+    }
+
+    private long proposalMillis(int rivalBallots) {
         long poll = roundTrip + delay;
         long duel = Math.min(rivalBallots * (RIVAL_PAUSE + 2 * far + 2 * poll), 4 * RIVAL_PAUSE + 20 * poll);
-        return left >= 5 * poll + duel + LOCAL_WORK;
+        return 5 * poll + duel + LOCAL_WORK;
     }
 
     /** See {@code GetSchedule}. A digest that differs costs a second round trip. */

@@ -24,6 +24,21 @@ class WorstCaseTest {
         assertTrue(endsWithinTwoSeconds(2_000, 30_000));
     }
 
+    @Test
+    void between_distant_sites_an_ample_timeout_has_room_for_one_duel_if_a_rival_has_appeared() {
+        WorstCase distant = new WorstCase(320, 300, 0, 0, 0, 0);
+
+        assertTrue(distant.isAmple(2_000, 0));
+        assertFalse(distant.isAmple(2_500, 1));
+        assertTrue(distant.isAmple(3_200, 10));
+    }
+
+    @Test
+    void two_seconds_are_ample_for_any_rivals_if_round_trips_are_short() {
+        assertTrue(new WorstCase(20, 0, 0, 0, 0, 0).isAmple(2_000, 10));
+        assertTrue(new WorstCase(140, 120, 0, 0, 0, 0).isAmple(2_000, 10));
+    }
+
     private static boolean endsWithinTwoSeconds(long nodeTimeout, long underLoad) {
         return ONE_SILENT_PROPOSER.proposalEndsWithin(2_000, new WorstCase.Takeover(nodeTimeout, underLoad, -1), 0);
     }
