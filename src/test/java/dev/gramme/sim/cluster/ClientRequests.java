@@ -96,7 +96,9 @@ final class ClientRequests {
     /** Records that a loop handles this event now, and the epoch of the loop's topology. */
     void recordHandling(DataEvent event, long epoch) {
         if (event instanceof DataEvent.Put put) {
-            puts.recordStart(put.request(), epoch);
+            if (!isStrongRead(put.command())) {
+                puts.recordStart(put.request(), epoch);
+            }
             idempotencyKeys.put(put.request(), put.command().action().idempotencyKey());
         } else if (event instanceof DataEvent.PutTogether batch) {
             batch.puts().forEach(put -> recordHandling(put, epoch));
@@ -108,6 +110,14 @@ final class ClientRequests {
             // A search for expired items reads only this node's disk, and counts no owners.
             lists.recordStart(list.request(), epoch);
         }
+    }
+
+    /**
+     * Whether the put only reads the unsent changes of a strong key. Like a get of that key, it first compares the
+     * owners' states. If that fails, it discards their answers and begins a round under the current topology.
+     */
+    private static boolean isStrongRead(PutCommand command) {
+        return command.action() instanceof Action.Trim trim && trim.last() == null;
     }
 
     /**
