@@ -665,6 +665,9 @@ public final class SimCluster {
 
     private void recordStored(
             NodeId node, Key key, VersionSet before, VersionSet state, long nowNanos, long aheadMillis) {
+        if (state.register() != null && history.strongOperations().containsKey(key)) {
+            history.proposedWrites(key).recordStored(state.register(), nowNanos);
+        }
         if (state.register() == null
                 && !scenario.name().endsWith(COSTS)
                 && !Bucket.isStrong(key)

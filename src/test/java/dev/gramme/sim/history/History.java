@@ -37,6 +37,7 @@ public final class History {
     private final List<BulkDeletion> bulkDeletions = new ArrayList<>();
 
     private final SortedMap<Key, List<StrongOperation>> strongOperations = new TreeMap<>();
+    private final Map<Key, ProposedWrites> proposedWrites = new HashMap<>();
     private final Map<Start, String> sitesOfLocalRequests = new HashMap<>();
 
     private int listings;
@@ -118,6 +119,10 @@ public final class History {
 
     public SortedMap<Key, List<StrongOperation>> strongOperations() {
         return strongOperations;
+    }
+
+    public ProposedWrites proposedWrites(Key key) {
+        return proposedWrites.computeIfAbsent(key, first -> new ProposedWrites());
     }
 
     public int nextListing() {

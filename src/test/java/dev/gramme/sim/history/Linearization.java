@@ -113,19 +113,34 @@ public final class Linearization {
         List<BitSet> ways = seen.computeIfAbsent(
                 new Seen(point.decided, shown, point.value.size(), !Collections.disjoint(point.value, brief)),
                 key -> new ArrayList<>());
-        return ways.stream().noneMatch(used -> used.stream().allMatch(point.undecided::get))
-                && ways.add(point.undecided);
+        // A write whose time is over can't act on any way, so it makes no difference which ways have used it.
+        long firstEndNanos = firstEndNanos(point);
+        BitSet usedUp = new BitSet();
+        point.undecided.stream()
+                .filter(i -> undecided.get(i).endedNanos() >= firstEndNanos)
+                .forEach(usedUp::set);
+        return ways.stream().noneMatch(used -> used.stream().allMatch(usedUp::get)) && ways.add(usedUp);
+    }
+
+    /** Returns the time of the first answer to an operation that has yet to take effect. */
+    private long firstEndNanos(Point point) {
+        long firstEndNanos = Long.MAX_VALUE;
+        for (int i = point.decided.nextClearBit(0);
+                i < decided.size() && decided.get(i).invokedNanos() <= firstEndNanos;
+                i = point.decided.nextClearBit(i + 1)) {
+            firstEndNanos = Math.min(firstEndNanos, decided.get(i).endedNanos());
+        }
+        return firstEndNanos;
     }
 
     /** Returns the points that one more operation leads to, the likeliest first. */
     private List<Point> next(Point point) {
         List<Point> next = new ArrayList<>();
-        long firstEndNanos = Long.MAX_VALUE;
+        long firstEndNanos = firstEndNanos(point);
         for (int i = point.decided.nextClearBit(0);
                 i < decided.size() && decided.get(i).invokedNanos() <= firstEndNanos;
                 i = point.decided.nextClearBit(i + 1)) {
             StrongOperation operation = decided.get(i);
-            firstEndNanos = Math.min(firstEndNanos, operation.endedNanos());
             Set<String> after = operation.after(point.value);
             if (after != null && operation.changesNothing()) {
                 // No order is better in which it comes later.

@@ -155,17 +155,24 @@ public final class StrongOperation {
         return first;
     }
 
-    /** Returns this write with only its first result, and a second duplicate that may act until about that time. */
-    public List<StrongOperation> actingTwice(long untilNanos) {
+    /** Returns this write with only its first result, and a second duplicate that may act at any time. */
+    public List<StrongOperation> actingTwice() {
         StrongOperation first = new StrongOperation(name, kind, condition, invokedNanos);
         StrongOperation second = new StrongOperation(name, kind, condition, invokedNanos);
         first.sent();
         second.sent();
-        second.endedNanos = untilNanos;
         if (isDecided()) {
             first.answered(result, null, endedNanos);
         }
         return List.of(first, second);
+    }
+
+    /** Returns this undecided write as one that acts, if at all, between about these times. */
+    StrongOperation actingWithin(long fromNanos, long untilNanos) {
+        StrongOperation narrowed = new StrongOperation(name, kind, condition, Math.max(invokedNanos, fromNanos));
+        narrowed.sent();
+        narrowed.endedNanos = untilNanos;
+        return narrowed;
     }
 
     /** Whether it was refused for expecting a value of that write, which has another tag each time that it acts. */

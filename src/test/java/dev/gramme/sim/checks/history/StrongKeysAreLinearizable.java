@@ -1,12 +1,12 @@
 package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Linearization;
 import dev.gramme.sim.history.Losses;
+import dev.gramme.sim.history.ProposedWrites;
 import dev.gramme.sim.history.StrongOperation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,9 +19,6 @@ import java.util.OptionalLong;
  * before them, a request that is refused or has failed does nothing, and a repeated one acts once.
  */
 public final class StrongKeysAreLinearizable implements Checker {
-    /** Repeats within this time are tried first: the search can get lost among many that may act at any time. */
-    private static final long PROMPT_NANOS = 2 * Timeline.SECOND;
-
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> violations = new ArrayList<>();
@@ -83,29 +80,27 @@ public final class StrongKeysAreLinearizable implements Checker {
         return later;
     }
 
+    /** The proposals only help to find an order. Whether there is none is decided by the clients' view alone. */
     private Optional<String> violationOfOrder(Key key, List<StrongOperation> operations, History history) {
-        return Linearization.violation(operations).flatMap(found -> violationWithRepeats(key, operations, history));
+        ProposedWrites proposed = history.proposedWrites(key);
+        List<StrongOperation> all = history.strongOperations().getOrDefault(key, operations);
+        if (Linearization.violation(proposed.narrow(operations, all)).isEmpty()) {
+            return Optional.empty();
+        }
+        List<StrongOperation> withRepeats = withRepeats(key, operations, history);
+        return Linearization.violation(proposed.narrow(withRepeats, all))
+                .flatMap(found -> Linearization.violation(withRepeats));
     }
 
     /** Lets each write act again whose retry window was ended by a jump of the time. */
-    private Optional<String> violationWithRepeats(Key key, List<StrongOperation> operations, History history) {
-        List<StrongOperation> repeated = new ArrayList<>();
+    private List<StrongOperation> withRepeats(Key key, List<StrongOperation> operations, History history) {
+        List<StrongOperation> all = new ArrayList<>(operations);
         for (StrongOperation write : operations) {
             if (write.mayHaveActed() && history.shortenedWindows().excuse(key, write.name()) instanceof Excuse excuse) {
                 history.tally().excused(getClass(), excuse);
-                repeated.add(write);
+                all.removeIf(other -> other.equals(write) || other.isRefusedOver(write));
+                all.addAll(write.actingTwice());
             }
-        }
-        return Linearization.violation(withRepeats(operations, repeated, /* arePrompt= */ true))
-                .flatMap(found -> Linearization.violation(withRepeats(operations, repeated, /* arePrompt= */ false)));
-    }
-
-    private static List<StrongOperation> withRepeats(
-            List<StrongOperation> operations, List<StrongOperation> repeated, boolean arePrompt) {
-        List<StrongOperation> all = new ArrayList<>(operations);
-        for (StrongOperation write : repeated) {
-            all.removeIf(other -> other.equals(write) || other.isRefusedOver(write));
-            all.addAll(write.actingTwice(arePrompt ? write.invokedNanos() + PROMPT_NANOS : Long.MAX_VALUE));
         }
         return all;
     }
