@@ -340,6 +340,25 @@ public record BucketProperties(
                 : timeOf(BucketProperty.INDEXES) >= createdTime;
     }
 
+    /**
+     * Whether these properties are as recent as the index, but neither have it nor {@linkplain #hasDropped rule it
+     * out}. Either another node has just added it, or {@link #merge} began it anew on one side of a network partition,
+     * and the indexes that the other side had set a little earlier have replaced it.
+     */
+    public boolean mayHaveDropped(String name, long createdTime) {
+        boolean isPresent = indexes.named(name) instanceof Index index && index.createdTime() == createdTime;
+        return createdTime <= time && !isPresent && !hasDropped(name, createdTime);
+    }
+
+    /**
+     * Returns these properties as if the last change had also set the indexes, so that all others up to then count as
+     * dropped. That would override a concurrent change of the indexes, so all members must have had these properties.
+     */
+    public BucketProperties withIndexesConfirmed() {
+        return combined(property -> property.equals(BucketProperty.INDEXES) ? at(time) : this, List.of(), time)
+                .build();
+    }
+
     private BucketProperties later(BucketProperties other, BucketProperty<?> property) {
         return compare(other, property) >= 0 ? this : other;
     }

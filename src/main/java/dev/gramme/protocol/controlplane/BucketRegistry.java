@@ -242,6 +242,16 @@ final class BucketRegistry {
         }
     }
 
+    /**
+     * Settles that the bucket has no other indexes than its present ones. All members must have had this catalogue. A
+     * table is left alone, because a change that its strong key holds may not have reached any catalogue yet.
+     */
+    void confirmIndexes(String bucket, List<ControlEffect> effects) {
+        if (table.catalogue().get(bucket) instanceof BucketProperties present && present.table() == null) {
+            changes.addAll(publish(List.of(present.withIndexesConfirmed()), effects));
+        }
+    }
+
     void requestIndexChecks(Now now, List<ControlEffect> effects) {
         long time = HybridLogicalClock.firstOf(now.wallMillis());
         List<BucketProperties> requests = table.catalogue().list(Catalogue.Kind.INDEXED).stream()

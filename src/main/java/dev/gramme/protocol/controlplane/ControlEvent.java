@@ -61,6 +61,9 @@ public sealed interface ControlEvent extends Event {
     /** Index updates may have been lost, so the whole cluster must check its indexes. */
     record CheckIndexes() implements ControlEvent {}
 
+    /** This node has entries of an index that {@linkplain BucketProperties#mayHaveDropped may be dropped}. */
+    record UnknownIndexFound(String bucket) implements ControlEvent {}
+
     /** An operator changes the access keys. {@link ControlEffect.Administered} answers. */
     record ChangeAccessKeys(long request, AccessKeyChange change) implements ControlEvent {}
 

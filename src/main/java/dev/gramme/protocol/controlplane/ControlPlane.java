@@ -219,6 +219,11 @@ public final class ControlPlane {
             case ControlEvent.BucketsSaved write -> buckets.acknowledgements().writeEnded(write, now.nanos(), effects);
             case ControlEvent.IndexBuilt built -> buckets.built(built, effects);
             case ControlEvent.CheckIndexes ignored -> buckets.requestIndexChecks(now, effects);
+            case ControlEvent.UnknownIndexFound found -> {
+                if (messages.tables().haveAllHadOurBuckets()) {
+                    buckets.confirmIndexes(found.bucket(), effects);
+                }
+            }
             case ControlEvent.ChangeAccessKeys asked -> {
                 ClusterCommandOutcome outcome = accessKeys.change(
                         asked.change(), messages.swim().descriptors().values(), now, effects);

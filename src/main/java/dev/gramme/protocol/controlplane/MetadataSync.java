@@ -23,6 +23,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +89,9 @@ final class MetadataSync {
     /** Whether any member has had the same catalogue since this node started. */
     private boolean hasMatchedBuckets;
 
+    /** By member, the hash of this node's catalogue when the member last had the same. */
+    private final SortedMap<NodeId, Long> matchedBucketsHashes = new TreeMap<>();
+
     /** When a member first confirmed the ring; null before. */
     private @Nullable Long confirmedNanos;
 
@@ -146,6 +150,7 @@ final class MetadataSync {
         lastSyncNanos.keySet().retainAll(swim.descriptors().keySet());
         conflicts.keySet().retainAll(swim.descriptors().keySet());
         accessKeysFrom.retainAll(swim.descriptors().keySet());
+        matchedBucketsHashes.keySet().retainAll(swim.descriptors().keySet());
     }
 
     /**
@@ -227,8 +232,17 @@ final class MetadataSync {
         accessKeysFrom.add(from);
 
         hasMatchedBuckets = true;
+        matchedBucketsHashes.put(from, buckets.hash());
         keyAgreement.sameKeys(from, isOurs(gossip.bucketsHash()));
         return true;
+    }
+
+    /** Whether every member has had the present catalogue, so that any change that it lacks has a later time. */
+    boolean haveAllHadOurBuckets() {
+        Stream<NodeId> alive = swim.descriptors().keySet().stream().filter(swim::isAlive);
+        return Stream.concat(ring.topology().settled().memberIds().stream(), alive)
+                .filter(member -> !member.equals(settings.self()))
+                .allMatch(member -> Objects.equals(matchedBucketsHashes.get(member), buckets.hash()));
     }
 
     /** Whether the sender has the same buckets and access keys, whether or not it may have forgotten keys. */

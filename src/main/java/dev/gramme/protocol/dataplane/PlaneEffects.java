@@ -146,6 +146,11 @@ public final class PlaneEffects implements Effects {
     }
 
     @Override
+    public void unknownIndexFound(String bucket) {
+        effects.add(new DataEffect.TellControl(new ControlEvent.UnknownIndexFound(bucket)));
+    }
+
+    @Override
     public void partitionReceived(Proposal.Id proposal, int partition, long keys, long bytes) {
         effects.add(new DataEffect.TellControl(new ControlEvent.PartitionReceived(proposal, partition, keys, bytes)));
     }

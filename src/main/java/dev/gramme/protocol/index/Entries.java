@@ -1,5 +1,6 @@
 package dev.gramme.protocol.index;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.ring.FullName;
@@ -49,6 +50,10 @@ public final class Entries {
         }
     }
 
+    private interface IndexCondition {
+        boolean holds(BucketProperties bucket, String name, long createdTime);
+    }
+
     private Entries() {}
 
     /** Whether the bucket belongs to no client, like those of indexes. */
@@ -73,9 +78,19 @@ public final class Entries {
      * @param hidden any hidden bucket
      */
     static boolean isDropped(String hidden, ClusterState cluster) {
+        return isIndexThat(BucketProperties::hasDropped, hidden, cluster);
+    }
+
+    /** Whether this node can't tell if this is the bucket of a dropped index, or of one that it has yet to hear of. */
+    static boolean mayBeDropped(String hidden, ClusterState cluster) {
+        return isIndexThat(BucketProperties::mayHaveDropped, hidden, cluster);
+    }
+
+    private static boolean isIndexThat(IndexCondition condition, String hidden, ClusterState cluster) {
         String[] parts = hidden.split(HIDDEN, -1);
         // "#BUCKET#INDEX#TIME" has four parts, the first of them empty. Other hidden buckets hold no index.
-        return parts.length == 4 && cluster.bucket(parts[1]).hasDropped(parts[2], Long.parseLong(parts[3], TIME_RADIX));
+        return parts.length == 4
+                && condition.holds(cluster.bucket(parts[1]), parts[2], Long.parseLong(parts[3], TIME_RADIX));
     }
 
     /**

@@ -28,10 +28,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -216,6 +218,7 @@ final class Passes {
             requested.observe(indexed, event.nanos());
             indexed.forEach(bucket -> addDue(bucket, partition, checks, steps, event));
             addRemovals(stored, allMarkers, steps, event);
+            reportUnknownIndexes(stored, event);
             repairs.remove(partition);
             receivedAsFile.clear(partition);
             if (!steps.isEmpty()) {
@@ -287,6 +290,18 @@ final class Passes {
                 steps.add(new Pass.Removal(entriesOf(hidden)));
             }
         }
+    }
+
+    /** The control plane may settle that these are dropped. If it can't yet, the next check reports them again. */
+    private static void reportUnknownIndexes(Stored stored, EventContext event) {
+        Stream.concat(
+                        stored.markers.keys().stream()
+                                .map(marker -> marker.name().sort().text()),
+                        stored.sizes.keySet().stream())
+                .filter(hidden -> Entries.mayBeDropped(hidden, event.cluster()))
+                .map(hidden -> Objects.requireNonNull(Entries.indexedBucketOf(hidden)))
+                .distinct()
+                .forEach(event.out()::unknownIndexFound);
     }
 
     /** Runs on any thread. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -81,6 +83,39 @@ class BucketConvergenceTest {
         Process back = cluster.start(2);
         cluster.run(700);
         assertEquals(set, back.published.get("users"));
+    }
+
+    @Test
+    void an_index_that_began_anew_and_lost_against_an_earlier_change_is_dropped_once_all_members_agree() {
+        BucketProperties users = BucketProperties.defaults("users", 3);
+        cluster.startAll();
+        cluster.run(1_000);
+        cluster.isolate(5);
+        change(1, users.with(Indexes.of(List.of(Index.of("city", List.of("/city"))))), BucketProperty.INDEXES);
+        change(5, users.with(Indexes.of(List.of(Index.of("town", List.of("/town"))))), BucketProperty.INDEXES);
+        change(1, users.toBuilder().policy(ConflictPolicy.LAST_WRITE_WINS).build(), BucketProperty.POLICY);
+        long begunAnew =
+                cluster.at(1).published.get("users").indexes().all().getFirst().createdTime();
+
+        // This must not override the change at n5, which the others have yet to hear of.
+        cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users"));
+        cluster.healLinks();
+        cluster.run(5_000);
+        assertTrue(cluster.at(1).published.get("users").mayHaveDropped("city", begunAnew));
+        Indexes agreed = cluster.at(1).published.get("users").indexes();
+        assertEquals("town", agreed.all().getFirst().name());
+
+        cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users"));
+        cluster.run(500);
+        for (Process process : cluster.running()) {
+            assertTrue(process.published.get("users").hasDropped("city", begunAnew));
+            assertEquals(agreed, process.published.get("users").indexes());
+        }
+    }
+
+    private void change(int node, BucketProperties asked, BucketProperty<?> named) {
+        cluster.at(node).setAndSave(new ControlEvent.SetBucket(9, asked, Set.of(named)));
+        cluster.run(500);
     }
 
     @Test

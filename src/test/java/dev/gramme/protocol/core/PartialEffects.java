@@ -93,6 +93,11 @@ public interface PartialEffects extends Effects {
     }
 
     @Override
+    default void unknownIndexFound(String bucket) {
+        throw unexpected("report of an unknown index");
+    }
+
+    @Override
     default void exchangeEnded(ExchangeReport exchangeReport, int left) {
         throw unexpected("exchange " + exchangeReport);
     }

@@ -3,6 +3,7 @@ package dev.gramme.protocol.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.request.PutCommand;
@@ -15,12 +16,14 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The evidence that is needed to remove an entry, or to declare an index built. */
@@ -67,6 +70,27 @@ class IndexUpkeepTest {
     }
 
     @Test
+    void an_unknown_index_is_reported_if_the_bucket_has_changed_since_its_creation() {
+        setIndexes(createdTime, index.built());
+        write();
+        setIndexes(createdTime - 1);
+        assertThat(unknownIndexes()).isEmpty();
+
+        BucketProperties defaults = BucketProperties.defaults(KEY.bucket(), 3);
+        BucketProperties changed = defaults.with(new Indexes(List.of(), /* wereAny= */ true))
+                .at(createdTime - 1)
+                .merge(defaults.at(createdTime + 1).only(Set.of(BucketProperty.R), 3));
+        nodes.bucket(changed);
+        nodes.pass(500);
+        assertThat(unknownIndexes()).contains(new ControlEvent.UnknownIndexFound(KEY.bucket()));
+        assertThat(entries()).hasSize(1);
+
+        nodes.bucket(changed.withIndexesConfirmed());
+        nodes.pass(500);
+        assertThat(entries()).isEmpty();
+    }
+
+    @Test
     void a_partition_is_marked_as_built_only_once_its_entries_are_delivered() {
         Key marker = new PassMarkers(nodes.ring.partitions()).of(hidden, partition);
         write();
@@ -86,6 +110,12 @@ class IndexUpkeepTest {
                 .with(new Indexes(List.of(all), true))
                 .at(time));
         nodes.pass(500);
+    }
+
+    private List<ControlEvent.UnknownIndexFound> unknownIndexes() {
+        return nodes.owners(KEY).stream()
+                .flatMap(node -> nodes.reports(node, ControlEvent.UnknownIndexFound.class).stream())
+                .toList();
     }
 
     private void write() {
