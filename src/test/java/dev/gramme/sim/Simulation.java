@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class Simulation {
     private static final long SETTLE_NANOS = Timeline.SECOND;
     private static final String CRASH = "a node or the simulator failed at ";
     private static final int MAX_FINDINGS = 6;
-    private static final int MAX_REBUILD_SECONDS = 20;
+    private static final long START_LIMIT_NANOS = 120 * Timeline.SECOND;
     private static final int GROWN_NODES = 5;
     private static final long GROWTH_NANOS = 10 * Timeline.SECOND;
 
@@ -146,7 +147,7 @@ public final class Simulation {
         startCluster();
         List<StreamedBucket> streamed = StreamedBucket.setUp(cluster);
         advance(SETTLE_NANOS);
-        awaitCompletePartitions();
+        report(ClusterConverges.class, awaitReadiness());
         AgingClient.run(cluster);
         Traffic traffic = new Traffic(cluster, streamed, this::report);
         if (!cluster.scenario().has(Feature.NO_BACKUPS)) {
@@ -219,13 +220,21 @@ public final class Simulation {
     }
 
     /**
-     * Waits until all partitions are complete. A node with a new disk refuses strict reads until it has compared its
-     * partitions with the other owners.
+     * Waits until the cluster has grown and all partitions are complete, which busy nodes may delay. Until then, nodes
+     * refuse strict reads, and the loss of a single disk may leave a partition without an intact replica.
      */
-    private void awaitCompletePartitions() {
-        for (int i = 0; i < MAX_REBUILD_SECONDS && !cluster.isFullyReplicated(); i++) {
+    private List<String> awaitReadiness() {
+        BooleanSupplier hasTime = cluster.transferProgress().timeout(START_LIMIT_NANOS);
+        while (!isReady() && hasTime.getAsBoolean()) {
             advance(Timeline.SECOND);
         }
+        return isReady() ? List.of() : List.of("without faults, the new cluster does not get all its replicas");
+    }
+
+    private boolean isReady() {
+        boolean isGrowing = cluster.scenario().growsBeforeClientsStart()
+                && cluster.rings().settled().members().size() < GROWN_NODES;
+        return !isGrowing && cluster.isFullyReplicated();
     }
 
     private void startCluster() {
