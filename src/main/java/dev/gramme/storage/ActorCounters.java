@@ -1,7 +1,6 @@
 package dev.gramme.storage;
 
 import dev.gramme.model.version.ActorLine;
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.protocol.controlplane.ActorReuse;
@@ -118,11 +117,11 @@ final class ActorCounters implements DotSource {
     /**
      * Sets the last boot's actors aside after a clean shutdown, because the disk may be a restored image on which their
      * counters have gone back. Until the other members have ruled that out ({@link #settle}), the node writes as a
-     * <em>provisional</em> actor. The provisional actor continues the hint actor's {@link ActorLine}. On the owner's
-     * line, its writes would look later than those that the old actor makes after it has resumed.
+     * <em>provisional</em> actor. That actor begins a new {@link ActorLine}, because a forgotten boot may have
+     * continued the old ones. The hint actor follows it, so a background delete still knows it once it has ended.
      */
     synchronized void suspend() {
-        Counter provisional = renewed(hint);
+        Counter provisional = replaced(hint, random.nextLong());
         hint = renewed(provisional);
         suspended = owner;
         owner = provisional;
@@ -160,17 +159,10 @@ final class ActorCounters implements DotSource {
     }
 
     @Override
-    public CausalContext suspendedDots() {
-        Counter waiting = suspended;
-        // A background delete asks how far this node has counted, to tell the writes so far from later ones. The
-        // provisional actor alone would leave out those of the last boot. The new dot only marks that point, and is
-        // never given to a write.
-        return waiting == null ? CausalContext.EMPTY : CausalContext.of(mint(waiting));
-    }
-
-    @Override
     public synchronized void renewActor() {
-        owner = renewed(lastingOwner());
+        Counter waiting = suspended;
+        // If the members have not confirmed this disk, a forgotten boot may have continued the old actor's line.
+        owner = waiting == null ? renewed(owner) : replaced(waiting, random.nextLong());
         suspended = null;
     }
 
@@ -189,12 +181,16 @@ final class ActorCounters implements DotSource {
         }
     }
 
+    private Counter renewed(Counter old) {
+        return replaced(old, ActorLine.next(old.actor, random.nextLong()));
+    }
+
     /**
      * Returns a new actor, which continues in the old one's block of counters. It is not saved now: after a crash the
      * node takes new actors anyway, and a clean shutdown saves it.
      */
-    private Counter renewed(Counter old) {
-        Counter counter = new Counter(ActorLine.next(old.actor, random.nextLong()), old.last.get());
+    private static Counter replaced(Counter old, long actor) {
+        Counter counter = new Counter(actor, old.last.get());
         counter.reserved = old.reserved;
         // A thread that still holds the old counter may use it. As no later start continues with that actor, it needs
         // no reservation any more.

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.gramme.model.version.ActorLine;
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.storage.directory.DataDirectory;
@@ -47,7 +46,6 @@ class ActorCountersTest {
 
             counters.suspend();
             long provisional = counters.mint().actor();
-            CausalContext suspended = counters.suspendedDots();
             counters.settle(ActorReuse.RESUME);
             Dot after = counters.mint();
 
@@ -55,7 +53,6 @@ class ActorCountersTest {
                     .doesNotHaveDuplicates();
             assertThat(ActorLine.isLater(counters.hintActor(), provisional)).isTrue();
             assertEquals(before.actor(), after.actor());
-            assertThat(List.of(before, after)).filteredOn(suspended::covers).containsExactly(before);
         }
     }
 
@@ -69,7 +66,7 @@ class ActorCountersTest {
             counters.renewActor();
             counters.settle(ActorReuse.RESUME);
 
-            assertThat(ActorLine.isLater(counters.actor(), before)).isTrue();
+            assertThat(areOnOneLine(counters.actor(), before)).isFalse();
         }
     }
 
@@ -82,9 +79,33 @@ class ActorCountersTest {
             counters.suspend();
             counters.close();
 
-            assertThat(ActorLine.isLater(opened.identity().actors().owner(), before))
-                    .isTrue();
+            assertThat(areOnOneLine(opened.identity().actors().owner(), before)).isFalse();
         }
+    }
+
+    @Test
+    void the_actors_of_two_boots_from_the_same_image_do_not_seem_to_follow_each_other() throws IOException {
+        try (DataDirectory image = DataDirectory.open(settings(directory), Disk.REAL)) {
+            List<Long> forgotten = actorsOfUnconfirmedBoot(image);
+            List<Long> restored = actorsOfUnconfirmedBoot(image);
+
+            for (long actor : forgotten) {
+                assertThat(restored).noneMatch(other -> areOnOneLine(actor, other));
+            }
+        }
+    }
+
+    /** Does not shut down, so the directory keeps the actors that it had. */
+    private static List<Long> actorsOfUnconfirmedBoot(DataDirectory image) throws IOException {
+        ActorCounters counters = new ActorCounters(image, Runnable::run, new UnavailableFiles());
+        counters.suspend();
+        long provisional = counters.actor();
+        counters.settle(ActorReuse.RENEW);
+        return List.of(provisional, counters.actor(), counters.hintActor());
+    }
+
+    private static boolean areOnOneLine(long actor, long other) {
+        return actor == other || ActorLine.isLater(actor, other) || ActorLine.isLater(other, actor);
     }
 
     @Test

@@ -8,8 +8,12 @@ package dev.gramme.model.version;
  * <p>A node that can't continue with its last actor when it starts takes a random id. If it needs another actor while
  * it runs, it takes a slightly higher one. Two random 64-bit ids are hardly ever that close.
  *
- * <p>The step is random too. A node that runs on an old snapshot of its disk thus takes other actors than it took after
- * the snapshot, and never gives the same dot again.
+ * <p>A line must not fork, because the ids of two branches say nothing about their order. So a node continues the line
+ * of an earlier boot only once it has resumed that boot's actor. Until then its disk may be a restored snapshot, after
+ * which the line had already gone on.
+ *
+ * <p>The step is random too. Even if nobody notices such a snapshot, the node thus takes other actors than it took
+ * after the snapshot, and never gives the same dot again.
  */
 public final class ActorLine {
     private static final int STEP_BITS = 28;

@@ -17,9 +17,10 @@
  * <p>Two cases depend on clocks:
  *
  * <ul>
- *   <li>The delete does not know the actors of a node that was down at the beginning, or that has joined or was killed
- *       since. The times of their versions decide. But it knows a node's actors before and after the one that the node
- *       had ({@link dev.gramme.model.version.ActorLine}), and members remember the last dots of nodes that have left.
+ *   <li>The delete does not know the actors of a node that was down at the beginning, or that has joined or restarted
+ *       since. The times of their versions decide. But it knows an actor that resumes after a clean shutdown, and those
+ *       that a running node takes before and after the one that it had ({@link dev.gramme.model.version.ActorLine}).
+ *       Members also remember the last dots of nodes that have left.
  *   <li>In a last-write-wins bucket the latest version wins, whatever its writer has seen. So the tombstones carry the
  *       time at which the delete began, and lose to later writes ({@link DeleteJob}).
  * </ul>

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 
 /**
@@ -24,13 +23,6 @@ public interface DotSource {
      * uses a new one.
      */
     boolean isProvisional();
-
-    /**
-     * Covers all dots so far of the last boot's actor, while the current one is provisional; empty otherwise. A
-     * background delete asks each node how far its actors have counted, to spare the versions that are written later.
-     * This node may resume that actor during the delete, so the answer must name it too.
-     */
-    CausalContext suspendedDots();
 
     /**
      * Whether the next call may wait for the disk, because few of the reserved dots are left. The runtime then keeps

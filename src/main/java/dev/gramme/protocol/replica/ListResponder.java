@@ -214,10 +214,11 @@ final class ListResponder {
 
     /**
      * Returns a context that covers all dots that this node's current actors have minted, and none that they will mint.
-     * To that end it mints one dot of each actor, which no version gets.
+     * To that end it mints one dot of each actor, which no version gets. While the actor is provisional, that of the
+     * last boot is left out: if the disk is a restored image, it has counted further than this node knows.
      */
     private CausalContext lastDots() {
-        return dots.suspendedDots().withUpTo(dots.mint()).withUpTo(dots.mintForHint());
+        return CausalContext.EMPTY.withUpTo(dots.mint()).withUpTo(dots.mintForHint());
     }
 
     /**

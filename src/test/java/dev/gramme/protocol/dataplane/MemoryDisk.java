@@ -5,7 +5,6 @@ import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
@@ -344,11 +343,6 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
     @Override
     public boolean isProvisional() {
         return isActorProvisional;
-    }
-
-    @Override
-    public CausalContext suspendedDots() {
-        return CausalContext.EMPTY;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package dev.gramme.sim.cluster;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.replica.DotSource;
 
@@ -26,11 +25,6 @@ record RecordingDotSource(SimCluster cluster, NodeId node, DotSource source) imp
     @Override
     public boolean isProvisional() {
         return source.isProvisional();
-    }
-
-    @Override
-    public CausalContext suspendedDots() {
-        return source.suspendedDots();
     }
 
     @Override

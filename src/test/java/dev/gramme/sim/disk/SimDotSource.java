@@ -1,7 +1,6 @@
 package dev.gramme.sim.disk;
 
 import dev.gramme.model.version.ActorLine;
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.controlplane.ActorReuse;
 import dev.gramme.protocol.replica.DotSource;
@@ -95,7 +94,7 @@ public final class SimDotSource implements DotSource {
     public void suspend(long wallMillis) {
         stoppedMicros = 1_000 * (wallMillis - closedMillis);
         suspended = actor;
-        actor = new Actor(ActorLine.next(hintActor.id, random.next()));
+        actor = new Actor(random.next());
         hintActor = new Actor(ActorLine.next(actor.id, random.next()));
     }
 
@@ -110,24 +109,19 @@ public final class SimDotSource implements DotSource {
 
     public void settle(ActorReuse actorReuse) {
         if (suspended != null) {
-            resume();
-            actorReuse.skippedCounters(stoppedMicros).ifPresentOrElse(actor::skip, this::renewActor);
+            actorReuse.skippedCounters(stoppedMicros).ifPresentOrElse(this::resume, this::renewActor);
         }
     }
 
-    private void resume() {
+    private void resume(long skippedCounters) {
         actor = suspended == null ? actor : suspended;
+        actor.skip(skippedCounters);
         suspended = null;
     }
 
     @Override
     public boolean isProvisional() {
         return suspended != null;
-    }
-
-    @Override
-    public CausalContext suspendedDots() {
-        return suspended == null ? CausalContext.EMPTY : CausalContext.of(suspended.mint());
     }
 
     @Override
@@ -146,8 +140,8 @@ public final class SimDotSource implements DotSource {
 
     @Override
     public void renewActor() {
-        resume();
-        actor = new Actor(ActorLine.next(actor.id, random.next()));
+        actor = new Actor(suspended == null ? ActorLine.next(actor.id, random.next()) : random.next());
+        suspended = null;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.replica.DotSource;
 
@@ -25,11 +24,6 @@ class DelegatingDotSource implements DotSource {
     @Override
     public boolean isProvisional() {
         return dots.isProvisional();
-    }
-
-    @Override
-    public CausalContext suspendedDots() {
-        return dots.suspendedDots();
     }
 
     @Override
