@@ -163,15 +163,46 @@ public record VersionSet(
     /**
      * Returns the join, and remembers the writes that it shows to be replaced: the siblings of one state that the other
      * one has seen and no longer holds. The node that replaced such a version may not have held it, and so may not have
-     * known its idempotency key. The result differs from {@link #merge} only in {@code replaced}, so replicas still
-     * converge.
+     * known its idempotency key. The versions of a retried write also get the latest expiry that either state has for
+     * any of them. The result differs from {@link #merge} only in what later merges spread, so replicas still converge.
      */
     public VersionSet mergeAndRemember(VersionSet other) {
         VersionSet merged = merge(other);
         // A strong key remembers its requests in its register instead.
         return merged.register != null
                 ? merged
-                : merged.rememberingReplaced(this).rememberingReplaced(other);
+                : merged.rememberingReplaced(this)
+                        .rememberingReplaced(other)
+                        .sharingExpiries(this)
+                        .sharingExpiries(other);
+    }
+
+    /**
+     * A renewal has reached only the versions that its read found, but readers may get another version of the same
+     * write. The renewed one may even be gone from this state, if the last write wins.
+     */
+    private VersionSet sharingExpiries(VersionSet before) {
+        List<Version> shared = null;
+        for (int i = 0; i < siblings.size(); i++) {
+            Version version = siblings.get(i);
+            for (int j = 0; j < before.siblings.size(); j++) {
+                version = livingAsLongAs(version, before.siblings.get(j));
+            }
+            if (version != siblings.get(i)) {
+                shared = shared == null ? new ArrayList<>(siblings) : shared;
+                shared.set(i, version);
+            }
+        }
+        return shared == null ? this : new VersionSet(context, shared, replaced);
+    }
+
+    private static Version livingAsLongAs(Version version, Version other) {
+        if (other.content().expiresMillis() <= version.content().expiresMillis() || !isSameWrite(version, other)) {
+            return version;
+        }
+        // Take the whole content, because only a stub may be left of this version.
+        Version renewed = new Version(version.dot(), version.time(), other.content(), version.contiguous());
+        return areAltered(version, renewed) ? version : version.preferred(renewed);
     }
 
     private VersionSet rememberingReplaced(VersionSet before) {

@@ -93,6 +93,8 @@
  *   <li>All versions of one put carry the time at which the client requested it, and expire together
  *       ({@code request.PutCommand}). So a version that is created late, because a message was delayed, does not
  *       override later writes and does not live longer.
+ *   <li>A renewal may miss one of the versions, and a client's own retry counts its time to live anew. So the versions
+ *       share the latest expiry when their states meet ({@link VersionSet#mergeAndRemember}).
  * </ul>
  *
  * <p>The limits: a state remembers the newest 32 writes of a key that were replaced within a day of the last one. A

@@ -285,6 +285,30 @@ class VersionSetTest {
                 .containsExactly(new Dot(A, 1), new Dot(B, 2));
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"SIBLINGS", "LAST_WRITE_WINS"})
+    void a_renewal_holds_for_a_version_of_the_same_write_that_its_read_has_missed(ConflictPolicy policy) {
+        VersionSet read = attemptAt(A, "v".repeat(Stub.MIN_BYTES));
+        VersionSet retry = attemptAt(B, "v".repeat(Stub.MIN_BYTES));
+        VersionSet both = read.mergeAndRemember(retry).applyPolicy(policy);
+        VersionSet renewed = read.renewed(60, 10);
+
+        for (VersionSet other : List.of(retry, both, Stub.inPlaceOfExpired(both, 20))) {
+            for (VersionSet merged : List.of(renewed.mergeAndRemember(other), other.mergeAndRemember(renewed))) {
+                assertThat(dots(merged.resolve(policy).unexpired(50))).containsExactly(new Dot(B, 1));
+                assertThat(merged.expired(50)).as("what the next put replaces").isEmpty();
+                assertThat(merged.contradicts(other)).isFalse();
+            }
+        }
+    }
+
+    @Test
+    void a_renewal_does_not_pass_to_another_value_with_the_same_idempotency_key() {
+        VersionSet merged = attemptAt(A, "one").renewed(60, 10).mergeAndRemember(attemptAt(B, "other"));
+
+        assertThat(merged.expired(50)).containsExactly(new Dot(B, 1));
+    }
+
     @Test
     void a_renewal_never_makes_a_value_expire_earlier() {
         VersionSet state =
@@ -315,6 +339,11 @@ class VersionSetTest {
         VersionSet stale = new VersionSet(CausalContext.EMPTY.withDot(replaced.dot()), List.of(replaced));
 
         assertThat(dots(first.merge(knowing).merge(stale))).containsExactly(new Dot(A, 1));
+    }
+
+    private static VersionSet attemptAt(long actor, String value) {
+        Content content = Content.value(Bytes.utf8(value), "text/plain").withExpiry(20);
+        return VersionSet.EMPTY.put(CausalContext.EMPTY, withKey(new Version(new Dot(actor, 1), 1, content)));
     }
 
     private static Version withKey(Version version) {

@@ -8,6 +8,7 @@ import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.VersionLedger;
+import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,9 +43,18 @@ public final class ValuesAreAsWritten implements Checker {
         Content content = version.content();
         return before != 0
                 && content.expiresMillis() > before
-                && !history.writeOf(version).renewals().isEmpty()
+                && mayLiveLonger(version, history)
                 && written.equals(
                         new Version(version.dot(), version.time(), content.withExpiry(before), version.contiguous()));
+    }
+
+    /** The versions of a retried write share the latest expiry among them. */
+    private static boolean mayLiveLonger(Version version, History history) {
+        Write write = history.writeOf(version);
+        return !write.renewals().isEmpty()
+                || history.ledger().ofWrite(write.number()).stream()
+                        .anyMatch(known -> known.version().content().expiresMillis()
+                                == version.content().expiresMillis());
     }
 
     private static void check(List<Version> versions, String where, History history, List<String> found) {

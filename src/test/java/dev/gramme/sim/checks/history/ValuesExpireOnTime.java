@@ -72,7 +72,14 @@ public final class ValuesExpireOnTime implements Checker {
         long madeNanos = history.ledger().require(version.dot()).atNanos();
         NodeTimes times = history.times();
         if (isShown) {
-            return mayLive(read, write, madeNanos, times) ? "" : "was returned after it had expired";
+            // The versions of a retried write share the latest expiry among them.
+            boolean mayLive = mayLive(read, write, madeNanos, times)
+                    || history.ledger().ofWrite(write.number()).stream()
+                            .anyMatch(known -> known.atNanos() <= read.answeredNanos()
+                                    && known.version().content().expiresMillis()
+                                            == version.content().expiresMillis()
+                                    && mayLive(read, write, known.atNanos(), times));
+            return mayLive ? "" : "was returned after it had expired";
         }
         // Once any node has seen it expire, only a stub may be left.
         long readerAhead =
