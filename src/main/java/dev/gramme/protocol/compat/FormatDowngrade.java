@@ -55,6 +55,11 @@ public final class FormatDowngrade {
      * @return an equal message if nothing can be left out
      */
     public static Message of(Message message, int understands) {
+        if (message instanceof Message.Requests bundle && understands < MessageCodec.FORMAT) {
+            return new Message.Requests(bundle.all().stream()
+                    .map(each -> (Message.KeyRequest) of(each, understands))
+                    .toList());
+        }
         Message plain = understands < Formats.LOST_PARTITIONS ? withoutLosses(message) : message;
         if (understands < Formats.HEDGED_WRITES && MessageCodec.formatOf(plain) >= Formats.HEDGED_WRITES) {
             plain = convert(

@@ -15,13 +15,14 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.compat.FormatDowngrade;
 import dev.gramme.protocol.message.Message;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class FormatOfExpiredReadsTest {
     private static final CausalContext SHOWN = CausalContext.of(new Dot(1, 2)).withDot(new Dot(1, 5));
 
-    private static Message put(@Nullable CausalContext unexpired) {
+    private static Message.KeyRequest put(@Nullable CausalContext unexpired) {
         Action put = Change.put(Bytes.utf8("{}")).asPatch(Bytes.EMPTY);
         PutCommand command = new PutCommand(
                         Key.of("b", "k"), CausalContext.of(new Dot(1, 9)), 0, put, RequestOptions.DEFAULT)
@@ -38,5 +39,12 @@ class FormatOfExpiredReadsTest {
     void an_older_member_gets_the_put_without_that() {
         assertEquals(Formats.EXPIRED_READS, MessageCodec.formatOf(put(SHOWN)));
         assertEquals(put(null), FormatDowngrade.of(put(SHOWN), Formats.EXPIRED_READS - 1));
+    }
+
+    @Test
+    void an_older_member_gets_a_bundle_of_such_puts_too() {
+        assertEquals(
+                new Message.Requests(List.of(put(null), put(null))),
+                FormatDowngrade.of(new Message.Requests(List.of(put(SHOWN), put(null))), Formats.EXPIRED_READS - 1));
     }
 }

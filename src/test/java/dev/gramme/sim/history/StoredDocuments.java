@@ -45,7 +45,11 @@ public final class StoredDocuments {
 
     /** @param understood what is left of the message in a format that both its sender and its receiver know */
     public void recordSent(Message message, Message understood) {
-        if (message instanceof Message.CoordinatePut sent
+        if (message instanceof Message.Requests bundle && understood instanceof Message.Requests arriving) {
+            for (int i = 0; i < bundle.all().size(); i++) {
+                recordSent(bundle.all().get(i), arriving.all().get(i));
+            }
+        } else if (message instanceof Message.CoordinatePut sent
                 && sent.command() instanceof PutCommand put
                 && put.unexpired() != null
                 && understood instanceof Message.CoordinatePut received
