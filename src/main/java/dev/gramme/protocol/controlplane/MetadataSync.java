@@ -237,10 +237,13 @@ final class MetadataSync {
         return true;
     }
 
-    /** Whether every member has had the present catalogue, so that any change that it lacks has a later time. */
+    /**
+     * Whether every member has had the present catalogue, so that any change that it lacks has a later time. Joining
+     * and evicted members count too, because they may have taken a change just before they were cut off.
+     */
     boolean haveAllHadOurBuckets() {
         Stream<NodeId> alive = swim.descriptors().keySet().stream().filter(swim::isAlive);
-        return Stream.concat(ring.topology().settled().memberIds().stream(), alive)
+        return Stream.concat(ring.topology().membersAndEvicted().stream(), alive)
                 .filter(member -> !member.equals(settings.self()))
                 .allMatch(member -> Objects.equals(matchedBucketsHashes.get(member), buckets.hash()));
     }
