@@ -141,9 +141,9 @@ final class PurgeParticipant {
     }
 
     /**
-     * Answers with the keys that this node could purge. A tombstone that is only in memory does not count: a crash would
-     * bring back the deleted value, after the other owners have purged the key. So one that the log may have refused is
-     * written again, and the answer waits for that.
+     * Answers with the keys that this node could purge. A tombstone that is only in memory does not count: a crash
+     * would bring back the deleted value, after the other owners have purged the key. So one that the log may have
+     * refused is written again, and the answer waits for that.
      */
     private void confirm(NodeId from, PurgeRequest.Ask ask, long bootId, EventContext event) {
         int partition = ask.partition();
@@ -201,9 +201,10 @@ final class PurgeParticipant {
             // This node has missed an earlier purge. Or it is an owner that has restarted or lost data since it
             // confirmed the keys, and may no longer hold them.
             sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, PurgeFence.NONE));
-        } else if (raise.fence().isOlderThan(fences.fence(partition))) {
-            // This node already uses a higher fence. Naming it makes the leader give up the round.
-            sender.send(from, promiseReply(raise, ReplicaStatus.OK, fences.fence(partition)));
+        } else if (raise.fence().isOlderThan(fences.forwardingFence(partition))) {
+            // This node already uses a higher fence, if only for the puts that it forwards, so this purge would not
+            // outdate them. Naming that fence makes the leader give up the round.
+            sender.send(from, promiseReply(raise, ReplicaStatus.OK, fences.forwardingFence(partition)));
         } else {
             fences.adopt(partition, raise.fence());
             promise(asked, owner, event.out());

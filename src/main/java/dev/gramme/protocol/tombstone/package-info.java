@@ -81,7 +81,8 @@
  *   <li>An owner forwards commands under the highest fence that it has heard of, even if it can't adopt that fence
  *       ({@link dev.gramme.protocol.core.PurgeFences#forwardingFence}). A state that such a command brings along keeps
  *       its own fence, and so does whatever the owner coordinates itself. Fallbacks may refuse those, so such an owner
- *       prefers to forward its puts while another owner is down.
+ *       prefers to forward its puts while another owner is down. It promises no lower fence, because a purge under
+ *       that one would not outdate the commands that it has forwarded.
  * </ul>
  *
  * <h2>A node that has lost data</h2>

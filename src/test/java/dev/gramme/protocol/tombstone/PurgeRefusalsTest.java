@@ -331,6 +331,18 @@ class PurgeRefusalsTest {
     }
 
     @Test
+    void an_owner_promises_no_fence_below_that_of_the_puts_that_it_forwards() {
+        PurgeFence abandoned = PurgeFence.of(FENCE.value() + 1);
+        member.fences.observe(P, abandoned, PurgeFence.NONE);
+
+        confirm();
+        raise();
+
+        assertThat(store.logEntries).isEmpty();
+        assertThat(store.sent).endsWith(new PurgeReply.Done(1, ReplicaStatus.OK, abandoned, /* committed= */ false));
+    }
+
+    @Test
     void a_node_that_gains_the_partition_still_forwards_under_the_fence_that_its_full_disk_could_not_promise() {
         member = start(nonOwner());
         cause(Obstacle.FULL_DISK);
