@@ -41,6 +41,7 @@ public final class Operator {
     private final Timeline timeline;
     private final Randomness random;
     private int blockedPlans;
+    private boolean hasCancelled;
 
     public Operator(SimCluster cluster) {
         this.cluster = cluster;
@@ -123,10 +124,16 @@ public final class Operator {
 
     /** Cancels the ring change that is in progress. A refusal does not matter. */
     public void cancel() {
+        hasCancelled = true;
         ask(node -> true, new ClusterCommand.Cancel(), answer -> {});
     }
 
-    /** Tells a node without seeds where the cluster is. */
+    /** Whether this operator may have cancelled a join. Such a node does not ask again until it is told to. */
+    public boolean hasCancelled() {
+        return hasCancelled;
+    }
+
+    /** Tells a node without seeds where the cluster is, or one whose join was cancelled to ask again. */
     public void join(SimNode joiningNode) {
         List<String> seeds = cluster.pool().someAddresses(random);
         ask(joiningNode.process(), new ClusterCommand.Join(seeds), answer -> {});

@@ -77,6 +77,9 @@ public final class RingChangeInjector {
         BooleanSupplier hasTime = cluster.transferProgress().timeoutUnderLoad(GROWTH_LIMIT_NANOS);
         while (!hasGrown.getAsBoolean() && hasTime.getAsBoolean()) {
             long untilNanos = timeline.nowNanos() + 2 * Timeline.SECOND;
+            if (operator.hasCancelled() && !isChanging()) {
+                cluster.nodes().stream().filter(node -> !isMember(node.id())).forEach(operator::join);
+            }
             operator.run(new Operator.Task(
                     List.of(List.of()),
                     ANYWHERE,

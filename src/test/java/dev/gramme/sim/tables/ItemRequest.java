@@ -55,6 +55,9 @@ final class ItemRequest {
     /** The nodes that had the item when the request began. */
     private final Set<NodeId> holders;
 
+    /** The members when the request began, including joining ones. */
+    private final Set<NodeId> firstMembers;
+
     private final String tableName;
     private final SteadyRing ring;
     private final int bucketR;
@@ -90,6 +93,7 @@ final class ItemRequest {
                 .filter(each -> !each.stored().state(key).values().isEmpty())
                 .map(SimNode::id)
                 .collect(Collectors.toSet());
+        this.firstMembers = Set.copyOf(process.topology().members());
         this.ring = new SteadyRing(cluster);
         this.bucketR = bucket.r();
     }
@@ -182,7 +186,7 @@ final class ItemRequest {
         Predicate<NodeId> hasMissed = id -> uninformed.contains(id) || !isInformed(cluster.node(id));
         boolean isLocal = table.isAlwaysWritable() && process.view().sites().areApart();
         boolean isQuorum = isWrite && table.isAlwaysWritable()
-                ? process.topology().members().stream().filter(hasMissed).count() >= copies()
+                ? possibleReplicas().stream().filter(hasMissed).count() >= copies()
                 : process.topology().quorums(cluster.partitionOf(key)).stream()
                         .map(owners -> isLocal ? process.view().sites().near(owners) : owners)
                         .anyMatch(
@@ -192,11 +196,17 @@ final class ItemRequest {
         }
         // Only a sloppy write has fallbacks. An older node does not mark its requests, and refuses none.
         Collection<NodeId> asked = isWrite && table.isAlwaysWritable()
-                ? process.topology().members()
+                ? possibleReplicas()
                 : process.topology().owners(cluster.partitionOf(key));
         return Stream.concat(Stream.of(node.id()), asked.stream()).anyMatch(this::wasOlder)
                 ? Excuse.OLDER_MEMBER
                 : null;
+    }
+
+    /** Returns the nodes that may have stored a sloppy write. A hint still counts after its node has left the ring. */
+    private Set<NodeId> possibleReplicas() {
+        return Stream.concat(firstMembers.stream(), process.topology().members().stream())
+                .collect(Collectors.toSet());
     }
 
     private boolean wasOlder(NodeId id) {
