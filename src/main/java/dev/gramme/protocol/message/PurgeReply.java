@@ -50,7 +50,8 @@ public sealed interface PurgeReply extends Message.KeyReply {
         PROMISED,
         /**
          * It holds data of the partition, and has missed the purge too. If two owners have, the sender keeps its data,
-         * because they may hold the only copies of an acknowledged write.
+         * because they may hold the only copies of an acknowledged write. A sole owner says this of any purge that its
+         * disk lacks.
          */
         MISSED,
         /** It has neither the promise nor any data. */

@@ -101,7 +101,10 @@ final class PurgeParticipant {
             }
             case PurgeRequest.Commit commit -> commit(from, commit, event);
             case PurgeRequest.Inquiry inquiry ->
-                sender.send(from, journal.witnesses().statusFor(inquiry));
+                sender.send(
+                        from,
+                        journal.witnesses()
+                                .statusFor(inquiry, event.cluster().view().topology()));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
@@ -23,6 +24,10 @@ import java.util.TreeMap;
  * <p>Either this node's disk has gone back in time, or the reporting node's is from a time that the cluster has left
  * behind, as when all volumes are restored from snapshots of different moments. Keeping the data may bring deleted
  * values back, but discarding it on two owners loses acknowledged writes.
+ *
+ * <p>A partition with a single owner has no other witness. If that owner loses its disk while nodes join, some of them
+ * may have learned its last purge, while the others get no fence from it and acknowledge new writes without one. So a
+ * purge that the sole owner has forgotten discards nothing, neither there nor outside the ring.
  */
 final class PurgeWitnesses {
 
@@ -89,13 +94,22 @@ final class PurgeWitnesses {
                 (first, next) -> new Overruled(first.promised(), fence));
     }
 
-    PurgeReply.PurgeStatus statusFor(PurgeRequest.Inquiry inquiry) {
-        return new PurgeReply.PurgeStatus(inquiry.id(), knowledge(inquiry.partition(), inquiry.fence()));
+    PurgeReply.PurgeStatus statusFor(PurgeRequest.Inquiry inquiry, Topology topology) {
+        return new PurgeReply.PurgeStatus(inquiry.id(), knowledge(inquiry.partition(), inquiry.fence(), topology));
     }
 
-    private Knowledge knowledge(int partition, PurgeFence fence) {
+    private boolean isSoleOwner(int partition, Topology topology) {
+        Ring settled = topology.settled();
+        return partition < settled.partitions() && settled.owners(partition).equals(List.of(self));
+    }
+
+    private Knowledge knowledge(int partition, PurgeFence fence, Topology topology) {
         if (carriedOut.getOrDefault(partition, PurgeFence.NONE).isAtLeast(fence)) {
             return Knowledge.CARRIED_OUT;
+        }
+        // Only this node can have purged the partition, and its disk does not show it. Any promise came by hearsay.
+        if (isSoleOwner(partition, topology) && fences.purgedFence(partition).isOlderThan(fence)) {
+            return Knowledge.MISSED;
         }
         if (fences.isUnpromised(partition, fence)) {
             return store.holds(partition) ? Knowledge.MISSED : Knowledge.NONE;
@@ -121,20 +135,18 @@ final class PurgeWitnesses {
     Decision judge(int partition, PurgeFence fence, EventContext event) {
         ClusterView view = event.cluster().view();
         Topology topology = view.topology();
-        // Two cases need no witnesses. A node that is not a member, or is being removed by force, may really have been
-        // left out of a purge. And a node that holds nothing of the partition loses nothing by a quarantine.
-        if (!topology.settled().memberIds().contains(self)
-                || !view.serves(self)
-                || (!store.holds(partition) && !store.keepsHints(partition))) {
+        // Even an empty sole owner must not adopt the purge, or it would refuse the hints of writes since its loss.
+        if (isSoleOwner(partition, topology) && view.serves(self)) {
+            return Decision.KEEP;
+        }
+        // A node that holds nothing of the partition loses nothing by a quarantine.
+        if (!store.holds(partition) && !store.keepsHints(partition)) {
             return Decision.QUARANTINE;
         }
-        Inquiry inquiry = inquiries.get(partition);
-        if (inquiry == null || inquiry.request.fence().isOlderThan(fence)) {
-            inquiry = new Inquiry(
-                    new PurgeRequest.Inquiry(event.out().nextId(RequestOrigin.BACKGROUND), partition, fence),
-                    event.nanos());
-            inquiries.put(partition, inquiry);
+        if (!topology.settled().memberIds().contains(self) || !view.serves(self)) {
+            return judgeAsNonMember(partition, fence, event);
         }
+        Inquiry inquiry = inquiryAbout(partition, fence, event);
         List<NodeId> silent = ask(inquiry, topology.remainingOwners(partition, self), event);
         Collection<Knowledge> answers = inquiry.answers.values();
         // Two owners, perhaps including this node, hold data and have missed the purge. They may have the only copies
@@ -156,6 +168,34 @@ final class PurgeWitnesses {
         // The answers do not confirm the purge, but an owner that is down still might. Wait for it, unless this replica
         // started empty: then it is unlikely to hold purged values, so keep it without waiting.
         return silent.isEmpty() || startedEmpty.get(partition) ? Decision.KEEP : Decision.WAIT;
+    }
+
+    /**
+     * A node that is not a member, or is being removed by force, may really have been left out of a purge. So it needs
+     * no witnesses, and only a sole owner can overrule the report.
+     */
+    private Decision judgeAsNonMember(int partition, PurgeFence fence, EventContext event) {
+        Topology topology = event.cluster().view().topology();
+        List<NodeId> owners = topology.remainingOwners(partition, self);
+        if (owners.isEmpty() || topology.settled().owners(partition).size() > 1) {
+            return Decision.QUARANTINE;
+        }
+        Inquiry inquiry = inquiryAbout(partition, fence, event);
+        if (!ask(inquiry, owners, event).isEmpty()) {
+            return Decision.WAIT;
+        }
+        return inquiry.answers.get(owners.getFirst()) == Knowledge.MISSED ? Decision.KEEP : Decision.QUARANTINE;
+    }
+
+    private Inquiry inquiryAbout(int partition, PurgeFence fence, EventContext event) {
+        Inquiry inquiry = inquiries.get(partition);
+        if (inquiry == null || inquiry.request.fence().isOlderThan(fence)) {
+            inquiry = new Inquiry(
+                    new PurgeRequest.Inquiry(event.out().nextId(RequestOrigin.BACKGROUND), partition, fence),
+                    event.nanos());
+            inquiries.put(partition, inquiry);
+        }
+        return inquiry;
     }
 
     /**

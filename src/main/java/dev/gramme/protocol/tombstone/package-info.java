@@ -142,7 +142,8 @@
  *
  * <ul>
  *   <li><b>A missed purge without witnesses.</b> If two owners go back to before a purge, or one of only two while the
- *       other restarts, they keep their data, including values that were deleted since.
+ *       other restarts, they keep their data, including values that were deleted since. So do a sole owner that has
+ *       forgotten a purge, and the nodes that ask it.
  *   <li><b>Hints of a removed node.</b> A node that was removed by force, or cut off during its removal, may still keep
  *       hints. Owners refuse them after a purge.
  *   <li><b>A disk restored under a running node.</b> If the node restarts before it hears of a purge, it can't tell

@@ -250,4 +250,46 @@ class MissedPurgeTest {
         owner.purge.handle(B, new PurgeRequest.Inquiry(1, P, PurgeFence.of(7)), owner.event());
         assertEquals(new PurgeReply.PurgeStatus(1, PurgeReply.Knowledge.MISSED), store.sent.getLast());
     }
+
+    @ParameterizedTest
+    @CsvSource({"MISSED, keeps", "CARRIED_OUT, quarantines", "PROMISED, quarantines", ", waits"})
+    void a_sole_owner_decides_whether_a_node_outside_the_ring_keeps_its_data(
+            PurgeReply.@Nullable Knowledge ofOwner, String expected) {
+        store.holds = true;
+        PurgeFixture.Node outsider = fixture.node(B, Topologies.settled(ring(1, A)));
+        if (ofOwner == null) {
+            outsider.down.add(A);
+        } else {
+            outsider.knowledge.put(A, ofOwner);
+        }
+        outsider.hearsOfPurge(PurgeFence.of(7));
+
+        assertEquals(expected.equals("waits"), store.logEntries.isEmpty());
+        assertEquals(expected.equals("quarantines"), store.timesMarkedIncomplete > 0);
+    }
+
+    @Test
+    void a_wiped_sole_owner_does_not_adopt_a_purge_that_only_others_remember() {
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(1, A)));
+
+        owner.hearsOfPurge(PurgeFence.of(7));
+        owner.lastWriteFinished(true);
+
+        assertEquals(PurgeFence.of(7), owner.fences.promisedFence(P));
+        assertEquals(PurgeFence.NONE, owner.fences.minimumMergeFence(P), "writes since the wipe have no fence");
+    }
+
+    @Test
+    void a_sole_owner_confirms_only_a_purge_that_is_on_its_disk() {
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(1, A)));
+        owner.fences.promiseStored(P, PurgeFence.of(7));
+        PurgeRequest.Inquiry inquiry = new PurgeRequest.Inquiry(1, P, PurgeFence.of(7));
+
+        owner.purge.handle(B, inquiry, owner.event());
+        assertEquals(new PurgeReply.PurgeStatus(1, PurgeReply.Knowledge.MISSED), store.sent.getLast());
+
+        store.persist(List.of(new Mutation.Purge(P, PurgeFence.of(7), List.of())));
+        owner.purge.handle(B, inquiry, owner.event());
+        assertEquals(new PurgeReply.PurgeStatus(1, PurgeReply.Knowledge.PROMISED), store.sent.getLast());
+    }
 }
