@@ -182,7 +182,7 @@ final class Hindrances {
         NodeId id = node.id();
         ClusterView view = node.process().view();
         addIf(!view.takesRequests(id) || !view.serves(asked.node()), node, Excuse.NOT_IN_RING);
-        addIf(hasForgottenPurge(node), node, Excuse.NODE_RETURNING);
+        addIf(hasForgottenPurge(node) || wasNotToldOfPurge(node, view.topology()), node, Excuse.NODE_RETURNING);
         if (request.isStrict() && (request.isPut() || isAsked(node))) {
             boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
             addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
@@ -213,6 +213,21 @@ final class Hindrances {
         return cluster.nodes().stream()
                 .anyMatch(
                         other -> other.disk().visible().promisedFence(partition).isNewerThan(known));
+    }
+
+    /** A wiped sole owner can't tell a joining node of its last purge, but may have told another one before. */
+    private boolean wasNotToldOfPurge(SimNode node, Topology topology) {
+        if (!cluster.history().losses().hasSoleOwnerLostDisk()) {
+            return false;
+        }
+        int partition = request.partition();
+        PurgeFence promised = node.disk().durable().promisedFence(partition);
+        return topology.owners(partition).stream()
+                .anyMatch(owner -> cluster.node(owner)
+                        .disk()
+                        .visible()
+                        .purgedFence(partition)
+                        .isNewerThan(promised));
     }
 
     /** A joining node stores nothing until it is told which tombstones were purged. Only then is it prepared. */

@@ -13,6 +13,7 @@ import dev.gramme.model.version.Stub;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Write;
 import java.util.function.Consumer;
@@ -40,6 +41,12 @@ public final class RecordedRequests {
         Consumer<Boolean> inSite = cluster.siteLatency().watch(process, key, options);
         long invoked = timeline.nowNanos();
         long aheadAtStart = cluster.node(asked).clock().aheadMillis();
+        if (Bucket.isLastWriteWins(key)
+                && process.topology().latest().members().size() == 1
+                && cluster.history().losses().hasLostData(asked)
+                && !cluster.node(asked).buckets().containsKey(key.bucket())) {
+            cluster.history().recordLostBucket(asked, invoked);
+        }
         new ReplyOrTimeout<GetOutcome>(timeline, timeoutNanos(options), outcome -> {
                     inSite.accept(outcome instanceof GetOutcome.Read);
                     cluster.history()

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
@@ -28,6 +29,7 @@ import dev.gramme.sim.history.VersionLedger.KnownVersion;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -296,9 +298,13 @@ final class EffectRunner {
     }
 
     private boolean missedPurge(int partition) {
+        return missedPurgeOf(partition, cluster.nodes().stream());
+    }
+
+    private boolean missedPurgeOf(int partition, Stream<SimNode> others) {
         PurgeFence promised = node.disk().visible().promisedFence(partition);
-        return cluster.nodes().stream()
-                .anyMatch(other -> other.disk().visible().purgedFence(partition).isNewerThan(promised));
+        return others.anyMatch(
+                other -> other.disk().visible().purgedFence(partition).isNewerThan(promised));
     }
 
     /**
@@ -334,6 +340,21 @@ final class EffectRunner {
                 .covers(hint.state().context());
     }
 
+    private void recordDiscardedOutsideRing(List<Mutation> logEntry, Ring settled) {
+        for (Mutation mutation : logEntry) {
+            if (mutation instanceof Mutation.PromiseFence promise
+                    && !settled.members().containsKey(node.id())
+                    && missedPurgeOf(
+                            promise.partition(),
+                            settled.owners(promise.partition()).stream().map(cluster::node))) {
+                Holdings held = node.disk().holdings(partition -> partition == promise.partition());
+                cluster.history()
+                        .losses()
+                        .recordDiscardedOutsideRing(held, cluster.timeline().nowNanos());
+            }
+        }
+    }
+
     private boolean isMintedSinceStart(Dot dot) {
         return cluster.history().ledger().find(dot) instanceof KnownVersion version
                 && version.node().equals(node.id())
@@ -367,6 +388,7 @@ final class EffectRunner {
             }
         }
         recordDiscardedHints(persist.mutations());
+        recordDiscardedOutsideRing(persist.mutations(), process.topologyOf(loop).settled());
         HintExpiries.in(persist.mutations(), node, process.topologyOf(loop))
                 .forEach(cluster.history().losses()::recordExpiredHint);
         boolean accepted = node.disk()

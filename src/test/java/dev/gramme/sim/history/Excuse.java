@@ -44,7 +44,10 @@ public enum Excuse {
     RESULT_LOST_WITH_PROPOSER,
     /** A write replaces the values that its coordinator considers expired. */
     REPLACED_AS_EXPIRED,
-    /** Cut-off members take unordered writes, and serve a deleted table if they form a quorum. */
+    /**
+     * Cut-off members take unordered writes, and serve a deleted table if they form a quorum. A wiped founder that
+     * serves alone knows no bucket's properties.
+     */
     CATALOGUE_MISSED,
     /** When a backup began, only nodes outside the ring had the write, and its warning names one of them. */
     HELD_OUTSIDE_RING,

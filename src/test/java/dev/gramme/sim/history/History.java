@@ -10,9 +10,11 @@ import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +42,8 @@ public final class History {
     private final Map<Key, ProposedWrites> proposedWrites = new HashMap<>();
     private final Map<Start, String> sitesOfLocalRequests = new HashMap<>();
 
+    private final Set<Start> readsOfLostBuckets = new HashSet<>();
+
     private int listings;
     private final OlderMembers olderMembers = new OlderMembers();
 
@@ -56,6 +60,15 @@ public final class History {
     /** Records that the request which {@code asked} gets at this time has a local quorum. */
     public void recordLocal(NodeId asked, long invokedNanos, String site) {
         sitesOfLocalRequests.put(new Start(asked, invokedNanos), site);
+    }
+
+    /** Records a read at a ring's only member, which has lost the bucket's properties with its disk. */
+    public void recordLostBucket(NodeId asked, long invokedNanos) {
+        readsOfLostBuckets.add(new Start(asked, invokedNanos));
+    }
+
+    public boolean isOfLostBucket(Read read) {
+        return readsOfLostBuckets.contains(new Start(read.asked(), read.invokedNanos()));
     }
 
     /** Returns whether the quorums of a write and a read have an owner in common. */

@@ -73,6 +73,8 @@ public final class Losses {
 
     private record MissedPurge(NodeId node, Predicate<Key> keys, long startedNanos) {}
 
+    private record Discarded(Holdings held, long atNanos) {}
+
     private final int replicas;
     private final long maxUnsyncedNanos;
     private final List<Loss> losses = new ArrayList<>();
@@ -83,6 +85,7 @@ public final class Losses {
     private final Map<Key, Long> agreedNanos = new HashMap<>();
 
     private final List<MissedPurge> missedPurges = new ArrayList<>();
+    private final List<Discarded> discardedOutsideRing = new ArrayList<>();
     private final List<ExpiredHint> expiredHints = new ArrayList<>();
     private final Rollbacks rollbacks = new Rollbacks(this::recordLostVotes);
     private final Removals removals = new Removals(this);
@@ -146,7 +149,8 @@ public final class Losses {
      */
     public @Nullable Excuse excuseForLosing(Predicate<Holdings> holders, int w, long invokedNanos, long answeredNanos) {
         int lostDisks = lostDisks(holders, invokedNanos, Long.MAX_VALUE);
-        if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, Long.MAX_VALUE)) {
+        if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, Long.MAX_VALUE)
+                || isOvertakenByPurge(holders, invokedNanos, Long.MAX_VALUE)) {
             return Excuse.COPIES_LOST;
         }
         return lostDisks + crashesBeforeSync(invokedNanos, answeredNanos) >= w ? Excuse.NOT_YET_SYNCED : null;
@@ -227,6 +231,7 @@ public final class Losses {
         if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, readNanos)
                 || isSoleOwnerLost
                 || isStranded(holders, invokedNanos, readFromNanos, readNanos)
+                || isOvertakenByPurge(holders, invokedNanos, readNanos)
                 || rollbacks.hide(holders, invokedNanos, readFromNanos, readNanos, lostDisks > 1)) {
             return Excuse.COPIES_LOST;
         }
@@ -241,12 +246,36 @@ public final class Losses {
     private boolean isStranded(Predicate<Holdings> holders, long invokedNanos, long readFromNanos, long readNanos) {
         return abandonedNanos >= invokedNanos
                 && readFromNanos < convergedNanos
-                && losses.stream()
-                        .filter(loss -> loss.atNanos >= invokedNanos && loss.atNanos <= readNanos)
-                        .anyMatch(loss -> loss.ofOwners.get(loss.node) instanceof Holdings owned
-                                && holders.test(owned)
-                                && holders.test(loss.held)
-                                && Objects.requireNonNull(disks).hadSoleOwnersSince(loss.atNanos));
+                && hasSoleOwnerLost(holders, invokedNanos, readNanos);
+    }
+
+    /**
+     * Whether the only owner of a write lost it, and then purged the partition without the nodes outside the ring that
+     * had the other copies. They must discard them, or deleted values could return.
+     */
+    private boolean isOvertakenByPurge(Predicate<Holdings> holders, long invokedNanos, long untilNanos) {
+        return discardedOutsideRing.stream()
+                .anyMatch(discarded -> discarded.atNanos <= untilNanos
+                        && holders.test(discarded.held)
+                        && hasSoleOwnerLost(holders, invokedNanos, discarded.atNanos));
+    }
+
+    public boolean hasSoleOwnerLostDisk() {
+        return hasSoleOwnerLost(any -> true, 0, Long.MAX_VALUE);
+    }
+
+    private boolean hasSoleOwnerLost(Predicate<Holdings> holders, long fromNanos, long toNanos) {
+        return losses.stream()
+                .filter(loss -> loss.atNanos >= fromNanos && loss.atNanos <= toNanos)
+                .anyMatch(loss -> loss.ofOwners.get(loss.node) instanceof Holdings owned
+                        && holders.test(owned)
+                        && holders.test(loss.held)
+                        && Objects.requireNonNull(disks).hadSoleOwnersSince(loss.atNanos));
+    }
+
+    /** Records that a node outside the ring gives up these copies, because it has missed a purge of their owners. */
+    public void recordDiscardedOutsideRing(Holdings held, long nowNanos) {
+        discardedOutsideRing.add(new Discarded(held, nowNanos));
     }
 
     /** Records that a node gives up a change of a ring in which each key has a single owner. */

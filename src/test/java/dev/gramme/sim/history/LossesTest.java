@@ -109,6 +109,22 @@ class LossesTest {
     }
 
     @Test
+    void copies_that_a_missed_purge_discards_are_excused_only_if_the_sole_owner_had_lost_that_write() {
+        losses.inspectDisksWith(new OtherOwner(false, 12));
+        losses.recordDiscardedOutsideRing(HELD, 5);
+        lose("n1", KEY, WRITE);
+        losses.recordDiscardedOutsideRing(new Holdings(Map.of()), 11);
+        assertThat(excuseAt(2)).isNull();
+
+        losses.recordDiscardedOutsideRing(HELD, 14);
+        assertThat(excuseAt(2)).isEqualTo(Excuse.COPIES_LOST);
+        assertThat(excuseForReadAt(WRITE, 13)).isNull();
+        assertThat(excuseForReadAt(WRITE, 15)).isEqualTo(Excuse.COPIES_LOST);
+        assertThat(losses.excuseForLosing(Holdings.withVersion(KEY, WRITE), 2, 11, 12))
+                .isNull();
+    }
+
+    @Test
     void a_rollback_loses_votes_only_for_its_keys_and_once_the_disk_is_trusted() {
         losses.rollbacks().add(FIRST, HELD, 1, 10);
         assertThat(losses.excuseForStrongKey(KEY)).isNull();

@@ -40,13 +40,19 @@ public final class LaterWritesWin implements Checker {
             }
             for (Read read : history.reads()) {
                 if (read.outcome() instanceof GetOutcome.Read answer
-                        && StrictReadsSeeWrites.mustSee(read, later, history)) {
+                        && StrictReadsSeeWrites.mustSee(read, later, history)
+                        && !isExcused(read, history)) {
                     String where = read.describe();
                     check(later, answer.versions().siblings(), where, history, found);
                 }
             }
         }
         return found;
+    }
+
+    /** A wiped founder that serves alone does not know the bucket's policy, and returns siblings. */
+    private static boolean isExcused(Read read, History history) {
+        return history.isOfLostBucket(read) && !history.tally().judges(LaterWritesWin.class, Excuse.CATALOGUE_MISSED);
     }
 
     private static void check(Write later, List<Version> siblings, String where, History history, List<String> found) {
