@@ -282,8 +282,8 @@ public final class GetOperation extends Operation {
     }
 
     /**
-     * Whether to ask the next candidate while another is silent. That normally draws on the budget for hedges. A get
-     * that is already late may ask an owner without it, unless all gets are that slow. A fallback needs no budget.
+     * Whether to ask the next candidate while another is silent. An owner may be asked early, as a hedge. Once the get
+     * has timed out at a replica, no candidate needs the budget, so that slow owners can't use up its time one by one.
      */
     private boolean mayAskAnother(EventContext event) {
         ReadAttempt silent = attempts.lastSilent();
@@ -295,11 +295,21 @@ public final class GetOperation extends Operation {
             // counts as hung, the read fails at once instead, and the get can go on to the fallbacks.
             return context.ownDisk().isHung() && schedule.isFallbackTime(event.nanos());
         }
-        if (!replicas.isNextOwner(event)) {
-            // All candidates may seem just as slow because a link has lost their requests, and works again. Don't fail
-            // without having asked them.
-            return replicas.findsFallback(silent, event) || schedule.isHalfOver(event.nanos());
+        if (replicas.isNextOwner(event)) {
+            if (mayHedge(silent, event)) {
+                return true;
+            }
+            if (!schedule.hasTimedOut(event.nanos())) {
+                return false;
+            }
         }
+        // All candidates may seem just as slow because a link has lost their requests, and works again. Don't fail
+        // without having asked them.
+        return replicas.findsFallback(silent, event) || schedule.isHalfOver(event.nanos());
+    }
+
+    /** A hedge draws on the budget. A get that is already late needs none, unless all gets are that slow. */
+    private boolean mayHedge(ReadAttempt silent, EventContext event) {
         long underLoadMillis = Math.min(
                 context.hedging().usual(RequestKind.READ).underLoadMillis(event.nanos()),
                 context.limits().replicaTimeoutMillis());

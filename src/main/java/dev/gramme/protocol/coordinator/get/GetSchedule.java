@@ -80,6 +80,11 @@ final class GetSchedule {
         return nowNanos >= hedgeNanos;
     }
 
+    /** Whether the replicas that were asked first have had their time. */
+    boolean hasTimedOut(long nowNanos) {
+        return nowNanos >= fallbackNanos;
+    }
+
     boolean isHalfOver(long nowNanos) {
         return nowNanos >= halfOverNanos;
     }
@@ -93,7 +98,7 @@ final class GetSchedule {
      * hedge timer to that time, so that the get wakes up then.
      */
     boolean isFallbackTime(long nowNanos) {
-        if (nowNanos < fallbackNanos) {
+        if (!hasTimedOut(nowNanos)) {
             hedgeNanos = fallbackNanos;
             return false;
         }
