@@ -29,14 +29,21 @@ final class BatchReadCheck {
 
     /** @param batch the records that the current event writes beneath one key; empty if it has no batch */
     void begin(List<Key> batch) {
-        records = batch;
-        isChecked = false;
-        failure = null;
+        // Each put of a forwarded batch announces it when it returns to this node. The first check holds for all.
+        if (!batch.equals(records)) {
+            records = batch;
+            isChecked = false;
+            failure = null;
+        }
+    }
+
+    List<Key> batchOf(Key key) {
+        return !records.isEmpty() && key.isBeside(records.getFirst()) ? records : List.of();
     }
 
     /** @throws StoreBrokenException if the key belongs to the batch, and any record of that can't be read */
     void beforeWrite(Key key, boolean writesHints, ClusterState cluster) {
-        if (records.isEmpty() || !key.isBeside(records.getFirst())) {
+        if (batchOf(key).isEmpty()) {
             return;
         }
         if (!isChecked) {

@@ -114,9 +114,14 @@ public final class Replica implements LocalReplica {
         batchCheck.begin(List.of());
     }
 
-    /** Announces that the current event writes these records of one key, so that a read error refuses all of them. */
+    @Override
     public void batchBegins(List<Key> records) {
         batchCheck.begin(records);
+    }
+
+    @Override
+    public List<Key> batchOf(Key key) {
+        return batchCheck.batchOf(key);
     }
 
     BatchReadCheck batchCheck() {

@@ -60,6 +60,8 @@ public final class ForwardedCommand extends Operation {
     private final CommandRequest request;
     private final CoordinatorContext context;
     private final ForwardCandidates candidates;
+    /** All records of the put's batch; empty if it came alone. */
+    private final List<Key> batch;
 
     private Phase phase = Phase.NO_CANDIDATE_LEFT;
     private long hedgeNanos;
@@ -85,6 +87,7 @@ public final class ForwardedCommand extends Operation {
         this.refusal = refusal;
         this.context = context;
         this.candidates = new ForwardCandidates(this, request, beganNanos, event, context);
+        this.batch = context.local().batchOf(request.key());
     }
 
     /**
@@ -154,7 +157,7 @@ public final class ForwardedCommand extends Operation {
 
     @Override
     public @Nullable Key onlyKey() {
-        return request.replyTarget().getsOthersNext() ? null : request.key();
+        return request.replyTarget().getsOthersNext() || !batch.isEmpty() ? null : request.key();
     }
 
     private void tryNext(EventContext event) {
@@ -209,11 +212,15 @@ public final class ForwardedCommand extends Operation {
                     .propose(request, !candidates.silent().isEmpty() || indeterminate != null, event, context);
         }
 
+        if (!request.key().isRecord()) {
+            return PutOperation.start(duplicate, event, context);
+        }
+
+        // The batch may have arrived in an earlier event. If one of its records is unreadable, none must be written.
+        context.local().batchBegins(batch);
         // The table of operations could fill up between two records of a batch, and refuse only some. They were all
         // admitted when they arrived, so skip that check.
-        return request.key().isRecord()
-                ? context.operations().admitted(() -> PutOperation.start(duplicate, event, context))
-                : PutOperation.start(duplicate, event, context);
+        return context.operations().admitted(() -> PutOperation.start(duplicate, event, context));
     }
 
     private void forward(NodeId candidate, EventContext event) {

@@ -60,6 +60,12 @@ public interface LocalReplica {
      */
     PutCommand withRequestTime(PutCommand command, EventContext event);
 
+    /** Announces that the current event writes these records of one key, so that a read error refuses all of them. */
+    void batchBegins(List<Key> records);
+
+    /** Returns the records that were {@linkplain #batchBegins announced} for this record's key; empty if none were. */
+    List<Key> batchOf(Key key);
+
     /**
      * Writes a client's put as a new version, or renews the expiry of what the client has read.
      *
