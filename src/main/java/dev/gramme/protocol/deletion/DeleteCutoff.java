@@ -14,7 +14,7 @@ import dev.gramme.model.version.Version;
  *
  * @param lastDots the highest counter of each actor at that moment, for the members and for nodes that had left the
  *     ring
- * @param wallMillis the time that decides for versions of all other nodes, in milliseconds since the epoch
+ * @param wallMillis the time that decides for versions of unknown actors, in milliseconds since the epoch
  */
 public record DeleteCutoff(CausalContext lastDots, long wallMillis) {
     /**
@@ -22,8 +22,8 @@ public record DeleteCutoff(CausalContext lastDots, long wallMillis) {
      *
      * <ul>
      *   <li>If its actor is in {@link #lastDots}, the counter decides.
-     *   <li>If its actor preceded one of those at the same node, it existed; if it only followed one, it did not.
-     *   <li>Otherwise its node is unknown, and its time decides.
+     *   <li>If its actor preceded one of those on the same line, it existed; if it only followed one, it did not.
+     *   <li>Otherwise its node has not answered, or has restarted in between, and its time decides.
      * </ul>
      */
     boolean isAfter(Version version) {

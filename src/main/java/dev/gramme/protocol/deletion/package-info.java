@@ -17,10 +17,11 @@
  * <p>Two cases depend on clocks:
  *
  * <ul>
- *   <li>The delete does not know the actors of a node that was down at the beginning, or that has joined or restarted
- *       since. The times of their versions decide. But it knows an actor that resumes after a clean shutdown, and those
- *       that a running node takes before and after the one that it had ({@link dev.gramme.model.version.ActorLine}).
- *       Members also remember the last dots of nodes that have left.
+ *   <li>The delete knows the actors that the members report, and the others on their
+ *       {@linkplain dev.gramme.model.version.ActorLine lines}. Members also report the last dots of nodes that have
+ *       left. For any other actor, the times of its versions decide. That concerns a node that was down at the
+ *       beginning or has joined since, and the actors on the other side of a restart. Only an actor that resumes after
+ *       a clean shutdown spans one, and it is not reported until it has resumed.
  *   <li>In a last-write-wins bucket the latest version wins, whatever its writer has seen. So the tombstones carry the
  *       time at which the delete began, and lose to later writes ({@link DeleteJob}).
  * </ul>

@@ -191,7 +191,7 @@ public final class VersionLedger {
     /**
      * Returns whether a background delete that began between these times knows the actors of the node that made this
      * version. It does if the node told its last dots then, or before that, when it left the ring: each time it mints a
-     * dot of each actor. Otherwise it was killed since, or could not be reached.
+     * dot of each actor. Otherwise it could not be reached, or a restart lies between the two actors.
      */
     boolean isNodeKnown(KnownVersion version, long fromNanos, long toNanos) {
         long lastNanos = minted.values().stream()

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that nothing is left of what a background delete had to delete, once it says that it is done: of each value
  * that a strict read at its beginning would have found. Values that expire are left out. So are those of nodes that
- * were killed or could not be reached, if the nodes' times were too far apart to date them. A delete may also be lost
+ * restarted or could not be reached, if the nodes' times were too far apart to date them. A delete may also be lost
  * when several disks are rolled back without a witness.
  */
 public final class BulkDeletesLeaveNothing implements Checker {

@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Checks that a background delete removes no value whose client began to write it after the delete had begun. It looks
  * at the versions that each single delete replaces. In a last-write-wins bucket, the delete must also be earlier than
- * such a value. Clocks decide that, and also date the values of nodes that were killed, joined later, or could not be
+ * such a value. Clocks decide that, and also date the values of nodes that restarted, joined later, or could not be
  * reached at the beginning.
  */
 public final class BulkDeletesSpareLaterWrites implements Checker {
