@@ -164,7 +164,11 @@ public record VersionSet(
      * Returns the join, and remembers the writes that it shows to be replaced: the siblings of one state that the other
      * one has seen and no longer holds. The node that replaced such a version may not have held it, and so may not have
      * known its idempotency key. The versions of a retried write also get the latest expiry that either state has for
-     * any of them. The result differs from {@link #merge} only in what later merges spread, so replicas still converge.
+     * any of them.
+     *
+     * <p>Unlike {@link #merge}, this is not a join: the result can depend on the order in which states meet, and even a
+     * merge with an equal or empty state can raise an expiry. But it differs from the join only in what later merges
+     * spread, so replicas still converge, also with those that only join.
      */
     public VersionSet mergeAndRemember(VersionSet other) {
         VersionSet merged = merge(other);

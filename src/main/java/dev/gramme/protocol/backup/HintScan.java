@@ -72,7 +72,7 @@ public record HintScan(Hints hints, int partition, Function<Key, VersionSet> own
         VersionSet merged = VersionSet.EMPTY;
         for (NodeId owner : owners) {
             if (hints.read(partition, key, owner) instanceof VersionSet hint) {
-                merged = merged.merge(hint.isEmpty() && followsPointers ? ownStates.apply(key) : hint);
+                merged = merged.mergeAndRemember(hint.isEmpty() && followsPointers ? ownStates.apply(key) : hint);
             }
         }
         return merged;

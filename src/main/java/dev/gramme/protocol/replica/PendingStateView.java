@@ -141,7 +141,7 @@ public final class PendingStateView {
         for (Location location : hintedThisEvent) {
             if (location.key().equals(key)) {
                 VersionSet written = thisEvent.get(location);
-                state = written == null ? state : state.merge(written);
+                state = written == null ? state : state.mergeAndRemember(written);
             }
         }
         return state;

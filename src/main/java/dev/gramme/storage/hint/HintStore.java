@@ -197,7 +197,7 @@ public final class HintStore implements Hints {
             Map.Entry<NodeId, AtomicIntegerArray> owner = owners.get(i);
             if (owner.getValue().get(partition) > 0) {
                 VersionSet hinted = read(new HintId(owner.getKey(), partition, key));
-                merged = hinted == null ? merged : merged.merge(hinted);
+                merged = hinted == null ? merged : merged.mergeAndRemember(hinted);
             }
         }
         return merged;

@@ -252,7 +252,7 @@ public final class MemoryDisk implements DerivedReads, SearchingStore, DotSource
                 VersionSet merged = VersionSet.EMPTY;
                 for (SortedMap<Key, Hint> ofOwner : disk.hints.values()) {
                     Hint hint = ofOwner.get(key);
-                    merged = hint == null ? merged : merged.merge(hint.state());
+                    merged = hint == null ? merged : merged.mergeAndRemember(hint.state());
                 }
                 return merged;
             }

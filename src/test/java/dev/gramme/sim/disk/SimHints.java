@@ -17,7 +17,7 @@ public record SimHints(SimDisk disk) implements Hints {
         checkRead(partition);
         VersionSet merged = VersionSet.EMPTY;
         for (Hint hint : disk.visible().hintsOf(key).values()) {
-            merged = merged.merge(hint.state());
+            merged = merged.mergeAndRemember(hint.state());
         }
         return merged;
     }

@@ -8,6 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.HintScan;
 import dev.gramme.protocol.codec.BackupPage;
@@ -26,6 +33,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class HintStoreTest {
     private static final int PARTITION = 1;
@@ -87,6 +96,31 @@ class HintStoreTest {
             assertEquals(hint.equals(all.getLast()), page.complete());
         }
         assertEquals(KEPT + 5, all.size());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SIBLINGS", "LAST_WRITE_WINS"})
+    void a_renewal_in_one_hint_holds_for_the_retry_in_a_hint_for_another_owner(ConflictPolicy policy) {
+        Key key = key(PARTITION + 1);
+        VersionSet first = attemptAt(1);
+        hints.set(PARTITION + 1, key, OTHER, first.renewed(60, 10));
+        hints.set(
+                PARTITION + 1,
+                key,
+                new NodeId("third"),
+                first.merge(attemptAt(2)).applyPolicy(policy));
+        HintScan scan = new HintScan(hints, PARTITION + 1, any -> VersionSet.EMPTY, /* isOwner= */ false);
+
+        assertEquals(List.of(), hints.read(PARTITION + 1, key).expired(50));
+        assertEquals(
+                List.of(), scan.page(null, 1).keyStates().getFirst().state().expired(50));
+    }
+
+    private static VersionSet attemptAt(long actor) {
+        Content content = Content.value(Bytes.utf8("v"), "text/plain")
+                .withIdempotencyKey(Bytes.utf8("write"))
+                .withExpiry(20);
+        return VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(new Dot(actor, 1), 1, content));
     }
 
     @Test

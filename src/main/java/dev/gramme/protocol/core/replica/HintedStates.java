@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * an empty state that points to its own replica.
  */
 public interface HintedStates {
-    /** Returns all hints for {@code key}, merged; empty if there are none. A fallback answers reads with that. */
+    /**
+     * Returns all hints for {@code key}, {@linkplain VersionSet#mergeAndRemember merged}; empty if there are none. A
+     * fallback answers reads with that, and bases its writes on it.
+     */
     VersionSet read(int partition, Key key);
 
     /**
