@@ -424,6 +424,22 @@ class ListTest {
         assertLog("[1,2,3]");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void elements_that_were_read_twice_are_not_doubled_by_a_put_at_a_node_that_knows_the_read(boolean isHealed) {
+        one.patch(appending("[1,1,2]"));
+        two.put(one.read(), one.context());
+        one.put(two.read(), two.context());
+        String read = one.read();
+        CausalContext seen = one.context();
+        assertThat(read).isEqualTo(document("[1,1,2,1,1,2]"));
+        if (isHealed) {
+            sync();
+        }
+        one.put(read, seen);
+        assertLog("[1,1,2]");
+    }
+
     @Test
     void an_append_to_an_expired_document_begins_a_new_list() {
         one.change(patch(appending("1")).withExpiry(time.wallMillis + 100), CausalContext.EMPTY);
