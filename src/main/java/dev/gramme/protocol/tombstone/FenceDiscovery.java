@@ -17,8 +17,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +83,9 @@ final class FenceDiscovery {
     /** The questions that the current round of requests has yet to send. */
     private final ArrayDeque<Question> toAsk = new ArrayDeque<>();
 
+    /** The owners that were down or suspected when it was their turn to be asked. */
+    private final Set<NodeId> skippedOwners = new TreeSet<>();
+
     /** The questions in {@link #unanswered} that were asked, by id. */
     private final Map<Long, Question> askedById = new HashMap<>();
 
@@ -95,7 +100,7 @@ final class FenceDiscovery {
     /** The partition that was tried last by {@link #promiseNextPartition}. */
     private int lastPromised = -1;
 
-    /** Whether this member has begun its optional questions about all partitions. A missed ring change resets it. */
+    /** Whether this member's optional questions about all partitions are answered or in {@link #unanswered}. */
     private boolean askedAtStart;
 
     /** The ring change in progress; null if there is none. */
@@ -141,8 +146,9 @@ final class FenceDiscovery {
         }
         Proposal committed = next.proposal();
         Proposal.Id id = committed == null || next.target() == null ? null : committed.id();
-        askedAtStart &= !hasMissedChange;
         if (hasMissedChange || !Objects.equals(id, proposal)) {
+            // The reset drops all open questions, so a member that still lacks answers must ask anew.
+            askedAtStart &= !hasMissedChange && unanswered.isEmpty();
             proposal = id;
             reset();
             // A node that is in neither ring, or is being removed by force, never has to report itself prepared, so it
@@ -170,6 +176,7 @@ final class FenceDiscovery {
     private void reset() {
         unanswered.clear();
         toAsk.clear();
+        skippedOwners.clear();
         askedById.clear();
         purgedFences.keySet().forEach(fences::unrestrict);
         purgedFences.clear();
@@ -215,6 +222,14 @@ final class FenceDiscovery {
     /** Ends the wait before the unanswered questions are repeated. */
     void askNow() {
         retryMillis = 0;
+    }
+
+    /** Asks at once if an owner has returned: until it answers, others may refuse the writes of this node. */
+    void viewChanged(EventContext event) {
+        if (skippedOwners.removeIf(event.cluster().view()::isReadable)) {
+            askNow();
+        }
+        tick(event);
     }
 
     void tick(EventContext event) {
@@ -278,11 +293,16 @@ final class FenceDiscovery {
         }
         for (int i = 0; i < REQUESTS_PER_EVENT && !toAsk.isEmpty(); i++) {
             Question question = toAsk.remove();
-            if (unanswered.containsKey(question) && event.cluster().view().isReadable(question.owner())) {
+            if (!unanswered.containsKey(question)) {
+                continue;
+            }
+            if (event.cluster().view().isReadable(question.owner())) {
                 long id = id(question, event.out());
                 long ring = topology.latest().hash();
                 // Without keys, the request asks only for the owner's fences.
                 event.out().send(question.owner(), new PurgeRequest.Ask(id, question.partition(), ring, List.of()));
+            } else {
+                skippedOwners.add(question.owner());
             }
         }
     }

@@ -159,7 +159,7 @@ public final class TombstonePurge {
 
     /** Adopts a new view. Call this before anything else uses the view. */
     public void viewChanged(EventContext event) {
-        run(event, () -> discovery.tick(event));
+        run(event, () -> discovery.viewChanged(event));
     }
 
     public void tick(EventContext event) {

@@ -22,6 +22,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
@@ -154,6 +155,32 @@ class FenceDiscoveryTest {
         assertEquals(PurgeFence.of(9), founder.fences.promisedFence(P));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_member_that_lost_its_disk_still_asks_after_a_ring_change_is_proposed_or_withdrawn(boolean isProposed) {
+        Topology settled = Topologies.settled(RING);
+        PurgeFixture.Node member = fixture.node(A, isProposed ? settled : joining(RING));
+
+        member.adopts(isProposed ? joining(RING) : settled);
+        member.pass(10);
+        member.ownerAnswers(B, PurgeFence.of(9), PurgeFence.of(9));
+        member.retry();
+
+        assertEquals(PurgeFence.of(9), member.fences.promisedFence(P));
+    }
+
+    @Test
+    void a_member_that_has_all_its_answers_does_not_ask_again_when_a_ring_change_is_proposed() {
+        PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
+        List.of(B, C).forEach(owner -> member.ownerAnswers(owner, PurgeFence.NONE, PurgeFence.NONE));
+        store.sent.clear();
+
+        member.adopts(joining(RING));
+        member.pass(100);
+
+        assertThat(store.sent).isEmpty();
+    }
+
     @Test
     void questions_are_repeated_ever_more_rarely_and_late_answers_to_the_first_still_count() {
         PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
@@ -229,6 +256,21 @@ class FenceDiscoveryTest {
         member.pass(10);
 
         assertEquals(2, store.sent.size(), "questions to the other owners");
+    }
+
+    @Test
+    void an_owner_that_returns_after_a_long_time_is_asked_at_once() {
+        PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
+        member.down.addAll(List.of(B, C));
+        member.pass(30_000);
+        store.sent.clear();
+
+        member.down.remove(B);
+        member.purge.viewChanged(member.event());
+        assertThat(store.sent).hasSize(1);
+
+        member.purge.viewChanged(member.event());
+        assertThat(store.sent).as("no further owner has returned").hasSize(1);
     }
 
     @Test
