@@ -44,7 +44,7 @@ class ExpiryThroughputTest {
                         process,
                         cluster.random().fork("upkeep"),
                         new TreeMap<>(),
-                        key -> removed.incrementAndGet()));
+                        (key, listedMillis) -> removed.incrementAndGet()));
         advance(4_000);
 
         assertThat(removed).hasValue(ITEMS);

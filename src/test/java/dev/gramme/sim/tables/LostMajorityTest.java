@@ -40,8 +40,12 @@ class LostMajorityTest {
         pass(2);
         cluster.pool().destroy(owners.getLast());
         cluster.serving()
-                .forEach(process ->
-                        new SlowUpkeep(cluster, process, cluster.random().fork("upkeep"), new TreeMap<>(), item -> {}));
+                .forEach(process -> new SlowUpkeep(
+                        cluster,
+                        process,
+                        cluster.random().fork("upkeep"),
+                        new TreeMap<>(),
+                        (item, listedMillis) -> {}));
         rebuilding.quarantineCorruptPartition(partition, RareCase.CORRUPT_RECORD_READ);
         pass(1);
 

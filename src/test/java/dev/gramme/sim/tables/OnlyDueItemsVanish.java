@@ -36,7 +36,12 @@ public final class OnlyDueItemsVanish {
         this.tables = tables;
     }
 
-    /** Returns the nodes' times in seconds. Call it before each removal, because a clock may go back afterwards. */
+    /** Notes the time by which an item was found expired. The clocks may have gone back since. */
+    void beforeRemoval(long listedMillis) {
+        latestSeconds = Math.max(latestSeconds, listedMillis / 1_000);
+    }
+
+    /** Returns the nodes' times in seconds. */
     LongSummaryStatistics readClocks() {
         LongSummaryStatistics seconds = cluster.nodes().stream()
                 .mapToLong(node -> node.now().wallMillis() / 1_000)

@@ -216,8 +216,8 @@ public final class SessionTables {
         });
     }
 
-    private void raceRemoval(Key key) {
-        checker.readClocks();
+    private void raceRemoval(Key key, long listedMillis) {
+        checker.beforeRemoval(listedMillis);
         TableLife life = tables.get(key.bucket());
         if (life != null && random.chance(0.5)) {
             life.sessions.stream()

@@ -2,6 +2,8 @@ package dev.gramme.sim.tables;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Runs the production upkeep in a process. It hears late of changes to tables, and holds some writes back, so that
@@ -39,21 +42,24 @@ final class SlowUpkeep extends TablesOfProcess {
 
     private final Randomness random;
     private final LocalClient recorded;
-    private final Consumer<Key> beforeRemoval;
+    private final ObjLongConsumer<Key> beforeRemoval;
 
     private Catalogue known = Catalogue.EMPTY;
     private boolean isStopped;
+    /** A search judges items by the time of its last listing, and the clock may go back before it removes them. */
+    private long latestListingMillis;
 
     /**
      * @param writes of background deletes outside tables, which the history judges like all plain writes
-     * @param beforeRemoval is told of each item that is about to be removed
+     * @param beforeRemoval is told of each item that is about to be removed, and of the latest time at which this
+     *     upkeep has listed items
      */
     SlowUpkeep(
             SimCluster cluster,
             NodeProcess process,
             Randomness random,
             SortedMap<String, Write> writes,
-            Consumer<Key> beforeRemoval) {
+            ObjLongConsumer<Key> beforeRemoval) {
         super(cluster, process);
         this.random = random;
         this.beforeRemoval = beforeRemoval;
@@ -91,11 +97,19 @@ final class SlowUpkeep extends TablesOfProcess {
     }
 
     @Override
+    public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
+        super.list(command, (outcome, now) -> {
+            latestListingMillis = Math.max(latestListingMillis, now.wallMillis());
+            then.accept(outcome, now);
+        });
+    }
+
+    @Override
     public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
         if (RECORDED.contains(command.key().bucket())) {
             recorded.put(command, then);
         } else {
-            beforeRemoval.accept(command.key());
+            beforeRemoval.accept(command.key(), latestListingMillis);
             after(random.below(random.chance(0.1) ? 400 : 10), now -> super.put(command, then));
         }
     }
