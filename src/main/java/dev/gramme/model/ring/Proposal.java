@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * id changes. Members report their progress together with that id, so one that reports the new id is known to ignore
  * the excluded ones.
  *
- * @param number higher than any that its proposer had seen
+ * @param number higher than any that its proposer had seen: see {@link #after}
  * @param proposer the node at which it was committed
  * @param base the version of the ring in use, which it changes
  * @param target the proposed ring, of version {@code base + 1}; null for a withdrawal, which cancels an earlier
@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public record Proposal(
         long number, NodeId proposer, long base, @Nullable Ring target, SortedSet<NodeId> excluded)
         implements Comparable<Proposal> {
+    /** Half of the 48 bits that a number may have in messages. */
+    private static final int FINGERPRINT_BITS = 24;
 
     /**
      * Identifies a proposal with everything in it.
@@ -36,6 +38,11 @@ public record Proposal(
         private static final Comparator<Id> BY_CHANGE =
                 Comparator.comparingLong(Id::number).thenComparing(Id::proposer);
         private static final Comparator<Id> ORDER = BY_CHANGE.thenComparing(Id::hash, Long::compareUnsigned);
+
+        /** The count of proposals for the ring in use, up to this one, which is what operators are shown. */
+        public long sequence() {
+            return sequenceOf(number);
+        }
 
         /** Whether both are the same change to the same ring, possibly with different exclusions. */
         public boolean isSameChange(Id other) {
@@ -59,6 +66,26 @@ public record Proposal(
             throw new IllegalArgumentException(
                     "a proposal on ring " + base + " for ring " + target.version() + ", not " + (base + 1));
         }
+    }
+
+    /**
+     * Returns a new proposal that supersedes all with numbers up to {@code highest}.
+     *
+     * <p>A proposer whose disk was rolled back or wiped may have forgotten a proposal that others still use. If it gave
+     * the same number to another change, members would take both for one, and each would keep its own forever. So only
+     * the high bits of the number count proposals, and the low bits are a fingerprint of the change.
+     */
+    public static Proposal after(
+            long highest, NodeId proposer, long base, @Nullable Ring target, SortedSet<NodeId> excluded) {
+        long fingerprint = target == null ? 0 : RingHash.of(target, excluded) >>> (Long.SIZE - FINGERPRINT_BITS);
+        long number = ((sequenceOf(highest) + 1) << FINGERPRINT_BITS) | fingerprint;
+        return new Proposal(number, proposer, base, target, excluded);
+    }
+
+    private static long sequenceOf(long number) {
+        long high = number >>> FINGERPRINT_BITS;
+        // Older versions count from 1, without a fingerprint.
+        return high == 0 ? number : high;
     }
 
     public Id id() {

@@ -291,6 +291,41 @@ class ClusterAdminTest {
     }
 
     @Test
+    void a_proposer_whose_disk_was_rolled_back_agrees_with_those_who_have_its_forgotten_proposal() {
+        assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
+        commit();
+        RingAgreement rolledBack = agreement(null);
+        rolledBack.memberAnswered();
+        rolledBack.administer(
+                new ClusterCommand.Stage(StagedChange.Kind.LEAVE, N4, 0, null),
+                descriptors,
+                liveness,
+                KnownStorage.NONE);
+        RingPlan plan = Objects.requireNonNull(rolledBack
+                .administer(new ClusterCommand.Plan(), descriptors, liveness, KnownStorage.NONE)
+                .plan());
+        rolledBack.administer(new ClusterCommand.Commit(plan.id()), descriptors, liveness, KnownStorage.NONE);
+        Proposal second = Objects.requireNonNull(rolledBack.newestTopology().proposal());
+        assertEquals(plan.after(), second.target());
+
+        rolledBack.merge(agreement.table(), 0, N2);
+        agreement.merge(new RingSnapshot(first, second, List.of()), 0, N2);
+
+        assertEquals(
+                agreement.newestTopology().proposal(),
+                rolledBack.newestTopology().proposal());
+    }
+
+    @Test
+    void a_change_is_shown_with_the_next_number_after_that_of_an_older_version() {
+        agreement.merge(
+                new RingSnapshot(first, new Proposal(2, N2, first.version(), null, new TreeSet<>()), List.of()), 0, N2);
+        assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
+        commit();
+        assertEquals(3, proposal().id().sequence());
+    }
+
+    @Test
     void a_leave_is_refused_if_fewer_than_n_would_be_left() {
         assertEquals("", stage(StagedChange.Kind.LEAVE, N4, 0, null));
         assertContains(stage(StagedChange.Kind.LEAVE, N2, 0, null), "n2 can't leave: 2 members would be left", "N = 3");
