@@ -406,6 +406,11 @@ public final class ForwardedCommand extends Operation {
     }
 
     private void refused(PutOutcome.Failed failed) {
+        // A final refusal has ended the search, and a candidate that was silent now refuses too. Report the final one:
+        // the other might tell the client to try again in vain.
+        if (refusal.failure().isFinal()) {
+            return;
+        }
         refusal = failed;
         if (failed.failure().isFinal()) {
             candidates.tryNoMore();

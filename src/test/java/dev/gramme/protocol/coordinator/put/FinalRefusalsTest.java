@@ -63,6 +63,23 @@ class FinalRefusalsTest {
                 .doesNotContain(asked.toString());
     }
 
+    @Test
+    void a_final_refusal_is_not_replaced_by_that_of_a_coordinator_that_answers_later() {
+        NodeId asked = cluster.nonOwner(KEY);
+        List<MiniCluster.Flight> forwarded = new ArrayList<>();
+        cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut && forwarded.add(flight);
+        long request = cluster.send(asked, cluster.command(KEY, CausalContext.EMPTY, "v"));
+        for (int i = 0; i < 200 && forwarded.size() < 2; i++) {
+            cluster.pass(10);
+        }
+        PutOutcome refusal = new PutOutcome.Failed(Failure.TOO_MANY_SIBLINGS, "the key has too many siblings");
+
+        answer(forwarded.get(1), refusal);
+        answer(forwarded.get(0), new PutOutcome.Failed(Failure.OVERLOADED, "this node was paused"));
+
+        assertThat(cluster.puts.get(request)).isEqualTo(refusal);
+    }
+
     private PutOutcome outcomeIfFirstCoordinatorAnswers(PutOutcome answer) {
         return outcomeIfFirstCoordinatorAnswers(cluster.command(KEY, CausalContext.EMPTY, "v"), answer);
     }
@@ -74,9 +91,12 @@ class FinalRefusalsTest {
         long request = cluster.send(asked, put);
         cluster.lost = flight -> false;
 
-        MiniCluster.Flight first = forwarded.getFirst();
-        Message reply = new Message.CoordinatePutReply(((Message.CoordinatePut) first.message()).id(), answer);
-        cluster.deliver(first.to(), asked, MessageCodec.decode(MessageCodec.encode(reply)));
+        answer(forwarded.getFirst(), answer);
         return cluster.puts.get(request);
+    }
+
+    private void answer(MiniCluster.Flight put, PutOutcome outcome) {
+        Message reply = new Message.CoordinatePutReply(((Message.CoordinatePut) put.message()).id(), outcome);
+        cluster.deliver(put.to(), put.from(), MessageCodec.decode(MessageCodec.encode(reply)));
     }
 }
