@@ -26,6 +26,7 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
+import dev.gramme.sim.history.Rollbacks;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -37,20 +38,21 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Checks that each index of a healed cluster is built, and lists exactly the values that have its fields, in their
  * order, at every owner. Nothing may be left of a dropped index. The nodes must achieve that without an operator,
- * except for the values that an unnoticed rollback has touched.
+ * except for the values that an unnoticed rollback or a restore of all disks has touched.
  */
 public final class IndexesEqualTheirValues {
     private static final long LIMIT_NANOS = 60 * Timeline.SECOND;
 
     private record Found(int due, FullName name) {}
 
-    /** @param isUndone whether unnoticed rollbacks have touched all the values whose entries are wrong */
+    /** @param isUndone whether all the values whose entries are wrong are {@linkplain #isUndone undone} */
     private record WrongEntries(String description, boolean isUndone) {}
 
     private final SimCluster cluster;
@@ -67,6 +69,12 @@ public final class IndexesEqualTheirValues {
     public List<String> await() {
         if (buckets.isEmpty()) {
             return List.of();
+        }
+        if (rollbacks().isOfAllDisks(any -> true)) {
+            // An update from before the restore may still be on its way, and could spoil an entry after the repair.
+            cluster.timeline()
+                    .runUntil(Math.max(
+                            cluster.timeline().nowNanos(), cluster.network().lastLateCopyNanos()));
         }
         long deadlineNanos = cluster.timeline().nowNanos() + LIMIT_NANOS;
         List<String> remaining =
@@ -91,14 +99,20 @@ public final class IndexesEqualTheirValues {
         return remaining;
     }
 
-    /** Whether a rollback that no node has noticed has undone a change of this value, or of one of its entries. */
+    /**
+     * Whether a rollback that the nodes can't make up for has undone a change of this value, or of one of its entries.
+     * Either no node has noticed it, or all disks were restored. In the second case, the late duplicate of an undone
+     * update may arrive after the nodes' own checks, and no owner has a later state of the entry that would beat it.
+     */
     private boolean isUndone(Key value, String hidden) {
-        return cluster.history()
-                .losses()
-                .rollbacks()
-                .isUnnoticed(Holdings.withAnyKey(key -> key.equals(value)
-                        || (key.bucket().equals(hidden)
-                                && Entries.valueOf(key, cluster.partitions()).equals(value))));
+        Predicate<Holdings> touched = Holdings.withAnyKey(key -> key.equals(value)
+                || (key.bucket().equals(hidden)
+                        && Entries.valueOf(key, cluster.partitions()).equals(value)));
+        return rollbacks().isUnnoticed(touched) || rollbacks().isOfAllDisks(touched);
+    }
+
+    private Rollbacks rollbacks() {
+        return cluster.history().losses().rollbacks();
     }
 
     /** Finds the {@link #wrongEntries}, and returns what else is amiss. */

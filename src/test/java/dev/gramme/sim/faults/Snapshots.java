@@ -132,6 +132,10 @@ final class Snapshots {
     /** Nodes that were added after the snapshots get empty disks, so that nobody remembers a later ring. */
     private void rollBackAll(Witnesses ofRestored) {
         cluster.nodes().forEach(node -> node.rollBackDisk(node == restored ? ofRestored : Witnesses.UNCERTAIN));
+        cluster.history()
+                .losses()
+                .rollbacks()
+                .allDisksRestored(cluster.timeline().nowNanos());
         cluster.nodes().stream()
                 .flatMap(node -> Stream.ofNullable(node.topologyOfSnapshot()))
                 .mapToLong(saved -> saved.table().settled().version())

@@ -135,6 +135,19 @@ class LossesTest {
     }
 
     @Test
+    void a_restore_of_all_disks_counts_only_for_the_keys_that_it_has_changed() {
+        Key other = Key.of("b", "other");
+        Rollbacks rollbacks = losses.rollbacks();
+        rollbacks.add(FIRST, new Holdings(Map.of(other, CausalContext.of(WRITE))), 1, 5);
+        rollbacks.add(FIRST, HELD, 1, 10);
+        rollbacks.allDisksRestored(10);
+        rollbacks.noticed(FIRST, 1, /* isRingChanging= */ false, 11);
+
+        assertThat(rollbacks.isOfAllDisks(Holdings.withKey(KEY))).isTrue();
+        assertThat(rollbacks.isOfAllDisks(Holdings.withKey(other))).isFalse();
+    }
+
+    @Test
     void a_key_is_sound_from_when_its_owners_agree_until_it_loses_votes_again() {
         losses.inspectDisksWith(new OtherOwner(true));
         losses.recordLostVotes(HELD, 10);

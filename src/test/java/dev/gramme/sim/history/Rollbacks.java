@@ -24,6 +24,9 @@ public final class Rollbacks {
         /** Whether a new owner may have fetched the disk's partitions before the rollback was noticed. */
         boolean mayBeCopied;
 
+        /** Whether all other disks were restored at the same moment. */
+        boolean isOfAllDisks;
+
         Rollback(NodeId node, Holdings undone, long ringVersion, long atNanos) {
             this.node = node;
             this.undone = undone;
@@ -45,6 +48,11 @@ public final class Rollbacks {
             // Half of a key's owners may have lost their votes, so it does not help that they notice.
             all.forEach(rollback -> onLostVotes.accept(rollback.undone, nowNanos));
         }
+    }
+
+    /** Records that the rollbacks of this moment have restored all disks of the cluster. */
+    public void allDisksRestored(long nowNanos) {
+        all.forEach(rollback -> rollback.isOfAllDisks |= rollback.atNanos == nowNanos);
     }
 
     /** Records that the node lets its disk count in quorums. */
@@ -87,6 +95,11 @@ public final class Rollbacks {
     /** Whether no node has noticed the rollback of one of these disks. */
     public boolean isUnnoticed(Predicate<Holdings> holders) {
         return all.stream().anyMatch(rollback -> rollback.noticedNanos == NEVER && holders.test(rollback.undone));
+    }
+
+    /** Whether one of these disks was restored together with all others, noticed or not. */
+    public boolean isOfAllDisks(Predicate<Holdings> holders) {
+        return all.stream().anyMatch(rollback -> rollback.isOfAllDisks && holders.test(rollback.undone));
     }
 
     long nodesSince(long nanos) {

@@ -102,6 +102,7 @@ public final class SimNetwork {
     private final Map<NodeId, Long> resetNanos = new HashMap<>();
     private long bytesPerSecond;
     private long sentBytes;
+    private long lastLateCopyNanos;
     private Observer observer = (from, to, message, lateMillis) -> {};
     private NetworkConditions conditions = NetworkConditions.GOOD;
 
@@ -151,6 +152,11 @@ public final class SimNetwork {
     /** Gives each link this bandwidth in each direction, for the rest of the run. */
     public void limitBandwidth(long bytesPerSecond) {
         this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Returns when the last of the late duplicates so far arrives; 0 if there was none. */
+    public long lastLateCopyNanos() {
+        return lastLateCopyNanos;
     }
 
     /** Returns the size of all messages that have left their senders. */
@@ -338,6 +344,7 @@ public final class SimNetwork {
     private void copyLate(NodeId from, NodeId to, String address, Packet packet) {
         if (conditions.lateCopyShare() > 0 && lateCopyRandom.chance(conditions.lateCopyShare())) {
             long nanos = lateCopyRandom.between(MIN_LATE_COPY_NANOS, MAX_LATE_COPY_NANOS);
+            lastLateCopyNanos = Math.max(lastLateCopyNanos, timeline.nowNanos() + nanos);
             timeline.after(nanos, () -> arrive(from, to, address, packet, false, false));
         }
     }
