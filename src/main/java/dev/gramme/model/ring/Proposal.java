@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * id changes. Members report their progress together with that id, so one that reports the new id is known to ignore
  * the excluded ones.
  *
- * @param number higher than any that its proposer had seen: see {@link #after}
+ * @param number higher than any that its proposer had seen
  * @param proposer the node at which it was committed
  * @param base the version of the ring in use, which it changes
  * @param target the proposed ring, of version {@code base + 1}; null for a withdrawal, which cancels an earlier
@@ -26,8 +26,11 @@ import org.jspecify.annotations.Nullable;
 public record Proposal(
         long number, NodeId proposer, long base, @Nullable Ring target, SortedSet<NodeId> excluded)
         implements Comparable<Proposal> {
-    /** Half of the 48 bits that a number may have in messages. */
-    private static final int FINGERPRINT_BITS = 24;
+    /** A withdrawal wins a tie, because a change that is dropped can be committed again. */
+    private static final Comparator<Proposal> BY_CHANGE = Comparator.comparingLong(Proposal::number)
+            .thenComparing(Proposal::proposer)
+            .thenComparing(Proposal::isWithdrawal)
+            .thenComparing(Proposal::targetHash, Long::compareUnsigned);
 
     /**
      * Identifies a proposal with everything in it.
@@ -35,23 +38,21 @@ public record Proposal(
      * @param hash of the proposed ring and the excluded members; 0 for a withdrawal
      */
     public record Id(long number, NodeId proposer, long hash) implements Comparable<Id> {
-        private static final Comparator<Id> BY_CHANGE =
+        private static final Comparator<Id> BY_NUMBER =
                 Comparator.comparingLong(Id::number).thenComparing(Id::proposer);
-        private static final Comparator<Id> ORDER = BY_CHANGE.thenComparing(Id::hash, Long::compareUnsigned);
+        private static final Comparator<Id> ORDER = BY_NUMBER.thenComparing(Id::hash, Long::compareUnsigned);
 
-        /** The count of proposals for the ring in use, up to this one, which is what operators are shown. */
-        public long sequence() {
-            return sequenceOf(number);
+        /**
+         * Whether both have the same number and proposer. If their hashes differ, only the proposals themselves show
+         * whether the exclusions or the rings do: see {@link Proposal#isSameChange}.
+         */
+        public boolean hasSameNumber(Id other) {
+            return BY_NUMBER.compare(this, other) == 0;
         }
 
-        /** Whether both are the same change to the same ring, possibly with different exclusions. */
-        public boolean isSameChange(Id other) {
-            return BY_CHANGE.compare(this, other) == 0;
-        }
-
-        /** Whether this is a later change than {@code other}, not the same one with different exclusions. */
-        public boolean supersedes(Id other) {
-            return BY_CHANGE.compare(this, other) > 0;
+        /** Whether the number and proposer alone show that this change {@linkplain Proposal#supersedes wins}. */
+        public boolean hasHigherNumber(Id other) {
+            return BY_NUMBER.compare(this, other) > 0;
         }
 
         @Override
@@ -68,28 +69,27 @@ public record Proposal(
         }
     }
 
-    /**
-     * Returns a new proposal that supersedes all with numbers up to {@code highest}.
-     *
-     * <p>A proposer whose disk was rolled back or wiped may have forgotten a proposal that others still use. If it gave
-     * the same number to another change, members would take both for one, and each would keep its own forever. So only
-     * the high bits of the number count proposals, and the low bits are a fingerprint of the change.
-     */
-    public static Proposal after(
-            long highest, NodeId proposer, long base, @Nullable Ring target, SortedSet<NodeId> excluded) {
-        long fingerprint = target == null ? 0 : RingHash.of(target, excluded) >>> (Long.SIZE - FINGERPRINT_BITS);
-        long number = ((sequenceOf(highest) + 1) << FINGERPRINT_BITS) | fingerprint;
-        return new Proposal(number, proposer, base, target, excluded);
-    }
-
-    private static long sequenceOf(long number) {
-        long high = number >>> FINGERPRINT_BITS;
-        // Older versions count from 1, without a fingerprint.
-        return high == 0 ? number : high;
-    }
-
     public Id id() {
         return new Id(number, proposer, target == null ? 0 : RingHash.of(target, excluded));
+    }
+
+    /** Whether both are the same change to the same ring, possibly with different exclusions. */
+    public boolean isSameChange(Proposal other) {
+        return BY_CHANGE.compare(this, other) == 0;
+    }
+
+    /**
+     * Whether this is a higher change than {@code other}, not the same one with different exclusions.
+     *
+     * <p>A proposer whose disk was rolled back or wiped may have forgotten a proposal that others still use, and give
+     * its number to another change. The hashes of the two rings then decide.
+     */
+    public boolean supersedes(Proposal other) {
+        return BY_CHANGE.compare(this, other) > 0;
+    }
+
+    private long targetHash() {
+        return target == null ? 0 : target.hash();
     }
 
     /** Returns the same change with these members excluded too. */
@@ -105,6 +105,6 @@ public record Proposal(
 
     @Override
     public int compareTo(Proposal other) {
-        return id().compareTo(other.id());
+        return isSameChange(other) ? id().compareTo(other.id()) : BY_CHANGE.compare(this, other);
     }
 }

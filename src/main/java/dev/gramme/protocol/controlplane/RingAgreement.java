@@ -353,7 +353,7 @@ public final class RingAgreement {
         Proposal before = transition.proposal();
         if (transition.offer(proposal, progressOf(descriptors))) {
             rival = null;
-            if (before == null || !before.id().isSameChange(proposal.id())) {
+            if (before == null || !before.isSameChange(proposal)) {
                 operations.transitionChanged();
                 if (proposal.isWithdrawal()) {
                     count(MetricEvent.PROPOSAL_WITHDRAWN);
@@ -363,7 +363,7 @@ public final class RingAgreement {
             }
         } else if (before != null
                 && proposal.base() == before.base()
-                && proposal.id().supersedes(before.id())
+                && proposal.supersedes(before)
                 && (rival == null || proposal.compareTo(rival) > 0)) {
             rival = proposal;
         }

@@ -53,7 +53,7 @@ final class RingJson {
 
     /** The name of a change for people and logs, such as {@code 7@n1}. */
     static String name(Proposal.Id id) {
-        return id.sequence() + "@" + id.proposer();
+        return id.number() + "@" + id.proposer();
     }
 
     static List<NodeChange> staged(List<StagedChange> changes) {

@@ -226,7 +226,7 @@ public final class ClusterAdmin {
                 return answer;
             }
         }
-        propose.accept(Proposal.after(highestNumber(), self, plan.before().version(), plan.after(), plan.excluded()));
+        propose.accept(new Proposal(nextNumber(), self, plan.before().version(), plan.after(), plan.excluded()));
         return answer;
     }
 
@@ -278,7 +278,7 @@ public final class ClusterAdmin {
             }
             after = after.withEviction(eviction.automatic());
         }
-        propose.accept(Proposal.after(highestNumber(), self, follow.base(), after, plan.excluded()));
+        propose.accept(new Proposal(nextNumber(), self, follow.base(), after, plan.excluded()));
         return answer;
     }
 
@@ -312,7 +312,7 @@ public final class ClusterAdmin {
                     + " is about to complete and can't be cancelled any more: once it has, plan the opposite change");
         }
         unstage.run();
-        propose.accept(Proposal.after(highestNumber(), self, mine.base(), /* target= */ null, new TreeSet<>()));
+        propose.accept(new Proposal(nextNumber(), self, mine.base(), /* target= */ null, new TreeSet<>()));
         return ClusterCommandOutcome.DONE;
     }
 
@@ -327,10 +327,10 @@ public final class ClusterAdmin {
                         "nothing is staged and no change is in progress: there is nothing to cancel");
     }
 
-    /** The highest number of all proposals known here, which a new one must supersede. */
-    private long highestNumber() {
+    /** A number above those of all proposals known here, so that the new one supersedes them. */
+    private long nextNumber() {
         Proposal mine = transition.proposal();
-        return Math.max(mine == null ? 0 : mine.number(), rival == null ? 0 : rival.number());
+        return 1 + Math.max(mine == null ? 0 : mine.number(), rival == null ? 0 : rival.number());
     }
 
     private ChangeValidator validator() {

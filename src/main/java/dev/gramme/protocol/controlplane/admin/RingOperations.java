@@ -101,7 +101,7 @@ public final class RingOperations {
      */
     private boolean isCurrentChange(Proposal.Id change) {
         Proposal proposal = transition.proposal();
-        return proposal != null && proposal.id().isSameChange(change);
+        return proposal != null && proposal.id().equals(change);
     }
 
     /**

@@ -96,14 +96,20 @@ public final class RingBootstrap {
                 && (settled.members().containsKey(from)
                         || (wasAlone
                                 && descriptors.values().stream()
-                                        .noneMatch(descriptor -> readsFromRival(descriptor.progress(), proposal))));
+                                        .noneMatch(descriptor -> readsFromRival(descriptor, proposal))));
     }
 
-    private static boolean readsFromRival(TransitionProgress progress, Proposal proposal) {
-        return progress.settled() == proposal.base()
-                && progress.phase() == Phase.READY
-                && progress.proposal() != null
-                && !progress.proposal().isSameChange(proposal.id());
+    private static boolean readsFromRival(MemberDescriptor node, Proposal proposal) {
+        TransitionProgress progress = node.progress();
+        Proposal.Id theirs = progress.proposal();
+        if (theirs == null || progress.settled() != proposal.base() || progress.phase() != Phase.READY) {
+            return false;
+        }
+        // Another id with the same number belongs to a rival, or differs only in its exclusions. Wait until the ids
+        // agree, except with an excluded node, which is dead and keeps the id that it had.
+        return proposal.excluded().contains(node.id())
+                ? !theirs.hasSameNumber(proposal.id())
+                : !theirs.equals(proposal.id());
     }
 
     /** This node has adopted a ring, and had none before. */

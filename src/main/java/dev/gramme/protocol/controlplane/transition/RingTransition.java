@@ -155,7 +155,7 @@ public final class RingTransition {
             return false;
         }
         // The same change: only further exclusions are news. They are added, and the phase is kept.
-        if (mine != null && mine.id().isSameChange(other.id())) {
+        if (mine != null && mine.isSameChange(other)) {
             if (mine.excluded().containsAll(other.excluded()) || mine.isWithdrawal()) {
                 return false;
             }
@@ -164,8 +164,7 @@ public final class RingTransition {
             return true;
         }
         if (mine != null
-                && (!other.id().supersedes(mine.id())
-                        || !rules.mayAbandon(topology, mine, isLocked(), progressOfAll))) {
+                && (!other.supersedes(mine) || !rules.mayAbandon(topology, mine, other, isLocked(), progressOfAll))) {
             return false;
         }
         isLockAssumed = false;
@@ -250,10 +249,13 @@ public final class RingTransition {
         }
     }
 
-    /** Notes that a partition was received. That counts only if the present transition requires it. */
+    /**
+     * Notes that a partition was received. That counts only if the present transition requires it, and only under
+     * exactly its id. If an exclusion has overtaken the report, the data plane repeats the transfer under the new id.
+     */
     public void received(Proposal.Id change, int partition) {
         Proposal mine = proposal;
-        boolean isPresent = mine != null && mine.id().isSameChange(change);
+        boolean isPresent = mine != null && mine.id().equals(change);
         if (isPresent && partition >= 0 && partition < settled.partitions() && topology.receives(self, partition)) {
             received.set(partition);
             topology = snapshot();

@@ -117,16 +117,19 @@ public class TransitionRules {
     }
 
     /**
-     * Whether this member may leave {@code proposal}, which it uses, for a higher one.
+     * Whether this member may leave {@code proposal}, which it uses, for {@code higher}.
      *
      * <p>Before it is LOCKED it always may, and once it reads from the new owners it never may. In between it may only
-     * if a required member has switched to a higher proposal, so that this one can no longer complete.
+     * if a required member has switched to a higher proposal, so that this one can no longer complete. Members publish
+     * only ids, and another id with the same number may just have further exclusions. So it counts only if it is that
+     * of {@code higher}.
      *
      * @param isLocked it is LOCKED, or may have been before it lost its disk
      */
     boolean mayAbandon(
             Topology topology,
             Proposal proposal,
+            Proposal higher,
             boolean isLocked,
             SortedMap<NodeId, TransitionProgress> progressOfAll) {
         if (!isLocked) {
@@ -138,7 +141,9 @@ public class TransitionRules {
         for (NodeId node : topology.requiredMembers()) {
             TransitionProgress progress = progressOfAll.getOrDefault(node, TransitionProgress.NONE);
             Proposal.Id theirs = progress.proposal();
-            if (theirs != null && progress.settled() == proposal.base() && theirs.supersedes(proposal.id())) {
+            if (theirs != null
+                    && progress.settled() == proposal.base()
+                    && (theirs.hasHigherNumber(proposal.id()) || theirs.equals(higher.id()))) {
                 return true;
             }
         }

@@ -96,8 +96,8 @@ public final class WipedFirstNode {
     }
 
     /**
-     * Whether another member has received partitions for this change. Copying begins only when all members are
-     * PREPARED, so this node must have been.
+     * Whether another member has received partitions for this change, or for another with its number. Copying begins
+     * only when all members are PREPARED, so this node must have been.
      */
     private boolean isAhead(MemberDescriptor descriptor, Proposal inProgress) {
         TransitionProgress progress = descriptor.progress();
@@ -105,7 +105,7 @@ public final class WipedFirstNode {
         return !descriptor.id().equals(self)
                 && progress.settled() == inProgress.base()
                 && theirs != null
-                && theirs.isSameChange(inProgress.id())
+                && theirs.hasSameNumber(inProgress.id())
                 && (progress.received() > 0
                         || (progress.phase() != null && progress.phase().isAtLeast(Phase.RECEIVED)));
     }

@@ -287,7 +287,7 @@ class ClusterAdminTest {
         RingPlan second = commit();
         assertEquals(2, second.changes().size());
         assertEquals(200, second.after().members().get(N2).weight());
-        assertTrue(proposal().id().supersedes(one.id()));
+        assertTrue(proposal().supersedes(one));
     }
 
     @Test
@@ -322,7 +322,7 @@ class ClusterAdminTest {
                 new RingSnapshot(first, new Proposal(2, N2, first.version(), null, new TreeSet<>()), List.of()), 0, N2);
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
         commit();
-        assertEquals(3, proposal().id().sequence());
+        assertEquals(3, proposal().number());
     }
 
     @Test
@@ -461,7 +461,7 @@ class ClusterAdminTest {
         assertContains(ask(new ClusterCommand.Plan()).refusal(), "If n4 is permanently gone", "remove --force n4");
         assertEquals("", stage(StagedChange.Kind.REMOVE, N4, 0, null));
         assertContains(commit().warnings().toString(), "completes without waiting for [n4]", "n4 is still in ring 2");
-        assertTrue(proposal().id().isSameChange(locked.id()));
+        assertTrue(proposal().isSameChange(locked));
         assertNotEquals(locked.id(), proposal().id());
         assertEquals(Phase.LOCKED, agreement.topology().phase());
         allPublish(Phase.LOCKED, N4);

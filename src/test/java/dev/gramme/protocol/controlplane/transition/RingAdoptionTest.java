@@ -11,9 +11,12 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.controlplane.ControlCluster;
 import dev.gramme.protocol.controlplane.transition.RingAdoption.Decision;
+import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import dev.gramme.protocol.message.cluster.RingSnapshot;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -131,6 +134,27 @@ class RingAdoptionTest {
 
         assertThat(judge(new RingSnapshot(WITHOUT_IT, proposal, List.of())))
                 .isEqualTo(isSenderExcluded ? new Decision.Ignore() : new Decision.AdoptWithoutMemory(false));
+    }
+
+    @Test
+    void a_wiped_sole_member_adopts_no_transition_while_a_node_reads_from_another_with_the_same_number() {
+        Ring alone = Claim.first(8, 3, members(4));
+        Proposal offered = new Proposal(1, node(4), 1, Claim.change(alone, members(1, 2, 4)), new TreeSet<>());
+        Proposal twin = new Proposal(1, node(4), 1, Claim.change(alone, members(2, 4)), new TreeSet<>());
+
+        assertThat(mayAdopt(alone, offered, twin)).isFalse();
+        assertThat(mayAdopt(alone, offered, offered)).isTrue();
+        assertThat(mayAdopt(alone, offered.without(new TreeSet<>(List.of(node(2)))), offered))
+                .as("the node has died, and does not know of its exclusion")
+                .isTrue();
+    }
+
+    private static boolean mayAdopt(Ring settled, Proposal offered, Proposal readBySecond) {
+        TransitionProgress ready = new TransitionProgress(1, readBySecond.id(), Phase.READY, 0, 0, 0, 0);
+        MemberDescriptor second = new MemberDescriptor(
+                node(2), 1, 1, MemberDescriptor.ServingState.SERVING, "b", "h", "z", 100, true, 1, "test", 0, ready);
+        return new RingBootstrap(node(4), null, new StagedChanges(1, List.of()))
+                .mayAdoptTransitionFrom(node(1), settled, offered, new TreeMap<>(Map.of(node(2), second)));
     }
 
     private void changesTo(Ring target, Phase phase) {

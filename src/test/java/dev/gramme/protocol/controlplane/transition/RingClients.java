@@ -183,7 +183,7 @@ public final class RingClients {
             }
             Proposal theirs = from.view(partition).proposal();
             Proposal mine = view.proposal();
-            if (theirs == null || mine == null || !theirs.id().isSameChange(mine.id())) {
+            if (theirs == null || mine == null || !theirs.isSameChange(mine)) {
                 return false;
             }
             held(joiningNode.id, partition).addAll(held(source, partition));

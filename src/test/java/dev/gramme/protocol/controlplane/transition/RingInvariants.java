@@ -15,7 +15,7 @@ import java.util.TreeSet;
 public final class RingInvariants {
     private final RingSimulation world;
     private final List<String> broken = new ArrayList<>();
-    private final TreeMap<Long, Proposal.Id> readProposals = new TreeMap<>();
+    private final TreeMap<Long, Proposal> readProposals = new TreeMap<>();
     private final TreeMap<Long, Long> settled = new TreeMap<>();
     private final TreeSet<String> probes = new TreeSet<>();
 
@@ -65,9 +65,10 @@ public final class RingInvariants {
             checkPhases(process, topology, proposal, phase);
         }
         if (proposal != null && phase == Phase.READY) {
-            Proposal.Id other = readProposals.putIfAbsent(proposal.base(), proposal.id());
-            if (other != null && !other.isSameChange(proposal.id())) {
-                broken("two rivals on ring " + proposal.base() + " are read from: " + other + " and " + proposal.id());
+            Proposal other = readProposals.putIfAbsent(proposal.base(), proposal);
+            if (other != null && !other.isSameChange(proposal)) {
+                broken("two rivals on ring " + proposal.base() + " are read from: " + other.id() + " and "
+                        + proposal.id());
             }
         }
     }
@@ -94,7 +95,7 @@ public final class RingInvariants {
             }
             Proposal theirProposal = theirs.proposal();
             Phase theirPhase = theirs.phase();
-            boolean same = theirProposal != null && theirProposal.id().isSameChange(proposal.id());
+            boolean same = theirProposal != null && theirProposal.isSameChange(proposal);
             int behind = !same || theirPhase == null ? -1 : theirPhase.ordinal();
             boolean left = theirs.settled().version() == proposal.base()
                     && other.agreement().table().proposal() != null

@@ -27,6 +27,7 @@ class RingMutantsTest {
             boolean mayAbandon(
                     Topology mine,
                     Proposal proposal,
+                    Proposal higher,
                     boolean locked,
                     SortedMap<NodeId, TransitionProgress> progressOfAll) {
                 return true;
@@ -92,13 +93,14 @@ class RingMutantsTest {
             boolean mayAbandon(
                     Topology mine,
                     Proposal proposal,
+                    Proposal higher,
                     boolean locked,
                     SortedMap<NodeId, TransitionProgress> progressOfAll) {
-                return super.mayAbandon(mine, proposal, locked, progressOfAll)
+                return super.mayAbandon(mine, proposal, higher, locked, progressOfAll)
                         || progressOfAll.values().stream()
                                 .anyMatch(progress -> progress.proposal() != null
                                         && progress.settled() == proposal.base()
-                                        && progress.proposal().supersedes(proposal.id()));
+                                        && progress.proposal().hasHigherNumber(proposal.id()));
             }
         });
     }

@@ -277,7 +277,7 @@ public final class RingProcess {
                 1 + world.random.nextInt(80),
                 () -> inThisBoot(now, () -> {
                     Proposal mine = view(partition).proposal();
-                    if (mine == null || !mine.id().isSameChange(change)) {
+                    if (mine == null || !mine.id().equals(change)) {
                         return;
                     }
                     if (world.data.pull(this, partition)) {

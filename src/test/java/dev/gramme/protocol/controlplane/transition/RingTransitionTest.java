@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.dataplane.TransitionCluster;
 import dev.gramme.protocol.message.cluster.RingSnapshot;
 import dev.gramme.protocol.message.cluster.TransitionProgress;
@@ -14,10 +17,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A fourth node joins, and reports arrive that are late or belong to another change. */
 class RingTransitionTest {
@@ -40,6 +45,46 @@ class RingTransitionTest {
 
         IntStream.range(0, 8).forEach(partition -> transition.received(present.id(), partition));
         assertThat(transition.received()).isEqualTo(four.gainedPartitions(four.id(4)));
+    }
+
+    @Test
+    void a_partition_that_was_received_for_another_ring_with_the_same_number_does_not_count() {
+        IntStream.range(0, 8)
+                .forEach(partition -> transition.received(twin(true).id(), partition));
+
+        assertThat(transition.received()).isEqualTo(new BitSet());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void of_two_rings_with_the_same_number_the_higher_wins_with_only_its_own_exclusions(boolean isHigher) {
+        reach(Phase.PREPARED);
+        Proposal twin = twin(isHigher).without(new TreeSet<>(List.of(four.id(2))));
+
+        transition.offer(twin, progress);
+
+        assertThat(transition.proposal()).isEqualTo(isHigher ? twin : present);
+        assertThat(transition.received().isEmpty()).isEqualTo(isHigher);
+    }
+
+    @Test
+    void a_withdrawal_wins_against_a_ring_with_the_same_number() {
+        Proposal withdrawal = withTarget(null);
+
+        assertThat(transition.offer(withdrawal, progress)).isTrue();
+        assertThat(transition.offer(twin(true), progress)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_locked_node_leaves_for_a_higher_ring_with_the_same_number_once_a_needed_member_has(boolean isHigher) {
+        reach(Phase.RECEIVED);
+        Proposal twin = twin(isHigher);
+        publish(four.id(3), present.without(new TreeSet<>(List.of(four.id(1)))));
+        assertThat(transition.offer(twin, progress)).isFalse();
+
+        publish(four.id(2), twin);
+        assertThat(transition.offer(twin, progress)).isEqualTo(isHigher);
     }
 
     @Test
@@ -163,6 +208,27 @@ class RingTransitionTest {
 
         assertThat(transition.phase()).isEqualTo(Phase.LOCKED);
         assertThat(transition.topology().readRing()).isEqualTo(four.target());
+    }
+
+    /** Another ring, to which a proposer that has lost its disk gives the number of the present one. */
+    private Proposal twin(boolean isHigher) {
+        return IntStream.range(101, 200)
+                .mapToObj(weight -> four.target().members().values().stream()
+                        .map(member -> new RingMember(member.id(), member.zone(), weight))
+                        .toList())
+                .map(members -> Claim.change(four.settled, members))
+                .filter(ring -> (Long.compareUnsigned(ring.hash(), four.target().hash()) > 0) == isHigher)
+                .map(this::withTarget)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Proposal withTarget(@Nullable Ring target) {
+        return new Proposal(present.number(), present.proposer(), present.base(), target, new TreeSet<>());
+    }
+
+    private void publish(NodeId member, Proposal proposal) {
+        progress.put(member, new TransitionProgress(proposal.base(), proposal.id(), null, 0, 0, 0, 0));
     }
 
     private void prepare() {

@@ -57,6 +57,7 @@ class TransitionRulesTest {
         return UNANIMITY.mayAbandon(
                 Topologies.of(1, four.settled, lower, phase, true, new BitSet()),
                 lower,
+                higher,
                 /* isLocked= */ true,
                 progress);
     }
