@@ -142,7 +142,9 @@ enum Mutant {
     LOSES_HINTS_AT_RESTART(
             "a flapping node crashes", AcknowledgedWritesSurvive.class, DiskMutants.LosesHintsAtRestart::new),
     KEEPS_ACTORS_AFTER_CRASH(
-            "disks stall, then nodes crash", AcknowledgedWritesSurvive.class, DiskMutants.KeepsActorsAfterCrash::new),
+            "disks stall, then nodes crash + CRASH_ALL + DROP + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            AcknowledgedWritesSurvive.class,
+            DiskMutants.KeepsActorsAfterCrash::new),
     REUSES_DOTS_AFTER_CRASH("crashes", DotsAreUnique.class, DiskMutants.ReusesDotsAfterCrash::new),
     MINTS_HINTS_AS_OWNER("a flapping fallback", AcknowledgedWritesSurvive.class, ReplicaMutants.MintsHintsAsOwner::new),
     KEEPS_HINT_ACTOR("a flapping fallback", AcknowledgedWritesSurvive.class, ReplicaMutants.KeepsHintActor::new),
@@ -191,7 +193,9 @@ enum Mutant {
     FORGETS_EXPIRY("values expire", ValuesExpireOnTime.class, ExpiryMutants.ForgetsExpiry::new),
     EXPIRES_VALUES_EARLY("values expire", ValuesExpireOnTime.class, ExpiryMutants.ExpiresValuesEarly::new),
     FORGETS_REPLACED_WRITES(
-            "crashes on a flaky network", DeletedValuesStayDeleted.class, ReplicaMutants.ForgetsReplacedWrites::new),
+            "crashes on a flaky network + LOSE_VERSIONS + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            DeletedValuesStayDeleted.class,
+            ReplicaMutants.ForgetsReplacedWrites::new),
     COUNTS_ITSELF_AS_OWNER(
             "owners are absent in turn", SloppyReadsSeeOwners.class, ReadMutants.CountsItselfAsOwner::new),
     CONFIRMS_EVERY_READ("owners are cut off", OnlyOwnersDenyKeys.class, ReadMutants.ConfirmsEveryRead::new),
@@ -502,7 +506,9 @@ enum Mutant {
     SHRINKS_WITHOUT_MERGING(
             "five owners become three", StrongKeysAreLinearizable.class, SiteMutants.ShrinksWithoutMerging::new),
     LOWERS_N_WITHOUT_MERGING(
-            "N changes on a flaky network", WritesStayReadable.class, SiteMutants.ShrinksWithoutMerging::new),
+            "N changes on a flaky network - SLOW_DISK + 30 seconds + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
+            WritesStayReadable.class,
+            SiteMutants.ShrinksWithoutMerging::new),
     CHANGES_ZONES_WITHOUT_MERGING(
             "members change their sites", LocalWritesStayReadable.class, SiteMutants.ShrinksWithoutMerging::new),
     USES_THE_OLD_W(
