@@ -15,10 +15,20 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Checks that the purge scenarios do purge tombstones and take the rare paths around it. Otherwise their seeds would
  * prove nothing.
+ *
+ * <p>Any change of the product can change what a seed does, so each row needs a scenario in which many seeds reach its
+ * event. Some rows vary a named scenario for that, since a new named scenario would change what all seeds draw.
  */
 @Tag("slow")
 class TombstonePurgeSimulationTest {
     private static final int MAX_SEEDS = 20;
+
+    /**
+     * An answer is outdated only from the start of a restored node until it catches up with the purge. This scenario
+     * restores an old snapshot of a node that owns every key, and pauses another owner so that reads turn to it.
+     */
+    private static final String OLD_SNAPSHOT = "tombstone purges despite rolled-back disks"
+            + " - ROLL_BACK_DISK - CRASH - DUPLICATE + RESTORE_SNAPSHOT + 3 nodes";
 
     @ParameterizedTest
     @CsvSource({
@@ -27,8 +37,8 @@ class TombstonePurgeSimulationTest {
         "tombstone purges despite isolated nodes, KEY_COLLECTED",
         "a backup restored after tombstone purges, OUTDATED_REFUSED",
         "tombstone purges despite rolled-back disks, KEY_COLLECTED",
-        "tombstone purges despite rolled-back disks, COLLECTION_UNKNOWN_HERE",
-        "tombstone purges despite rolled-back disks, OUTDATED_ANSWER_PASSED_OVER",
+        "tombstone purges despite rolled-back disks - CRASH + 3 nodes, COLLECTION_UNKNOWN_HERE",
+        OLD_SNAPSHOT + ", OUTDATED_ANSWER_PASSED_OVER",
         "tombstone purges despite restored disk images, KEY_COLLECTED",
         "tombstone purges despite restored disk images, COLLECTION_UNKNOWN_HERE",
         "values expire, KEY_COLLECTED",
@@ -51,7 +61,7 @@ class TombstonePurgeSimulationTest {
     @Test
     void some_seed_restores_a_backup_from_before_a_purge() {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
-            Scenario scenario = Scenario.named("a backup restored after tombstone purges");
+            Scenario scenario = Scenario.named("a backup restored after tombstone purges - CRASH");
             Simulation.Verdict verdict = Simulation.run(seed, scenario, Tampering.NONE, null);
             assertTrue(verdict.findings().isEmpty(), verdict::report);
             if (verdict.rareCases().getOrDefault(RareCase.BACKUP_RESTORED_AFTER_PURGE, 0L) > 0) {
