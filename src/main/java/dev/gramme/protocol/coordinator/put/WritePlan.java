@@ -169,12 +169,12 @@ public final class WritePlan {
         // The coordinator has a replica anyway. Nodes without a place go first, because they make further replicas.
         List<NodeId> nodes = new ArrayList<>(sites.nearFirst(view.walk(partition)));
         nodes.remove(self);
-        nodes.sort(Comparator.comparing(slowNodes::contains));
+        nodes.sort(Comparator.comparing(this::hasFailed).thenComparing(slowNodes::contains));
         nodes.addFirst(self);
         for (boolean mayHoldPlaceAlready : new boolean[] {false, true}) {
             for (int i = 0; i < nodes.size() && isAnyOpen(); i++) {
                 NodeId node = nodes.get(i);
-                if ((mayHoldPlaceAlready || !holdsAnyPlace(node)) && !hasFailed(node) && isUsable(node, mayBeAsked)) {
+                if ((mayHoldPlaceAlready || !holdsAnyPlace(node)) && !isRuledOut(node) && isUsable(node, mayBeAsked)) {
                     assignAsFallback(node, acrossSites);
                 }
             }
@@ -187,7 +187,7 @@ public final class WritePlan {
      */
     boolean findsFallback(ClusterView view, Predicate<NodeId> isJustAsSlow) {
         List<NodeId> left = new ArrayList<>(quorum.isStrict() ? List.of() : view.walk(partition));
-        left.removeIf(node -> node.equals(self) || firstAt(node) != null || !isUsable(node, view::mayStore));
+        left.removeIf(node -> node.equals(self) || isAsked(node) || !isUsable(node, view::mayStore));
         // A coordinator that holds no place yet is the first choice as a fallback, so it counts too.
         if (left.isEmpty() || !holdsAnyPlace(self)) {
             left.add(self);
@@ -203,7 +203,7 @@ public final class WritePlan {
                     || isReplicaExpected(other -> sites.isNear(other) || !sites.isNear(node))) {
                 return;
             }
-            if (!node.equals(self) && firstAt(node) == null && isUsable(node, mayBeAsked)) {
+            if (!node.equals(self) && !isAsked(node) && isUsable(node, mayBeAsked)) {
                 // A hint must name an owner. One that would otherwise miss the version gains most from it.
                 List<NodeId> others =
                         owners.stream().filter(owner -> !owner.equals(self)).toList();
@@ -335,9 +335,27 @@ public final class WritePlan {
         return false;
     }
 
-    /** Whether an attempt at {@code node} was refused, is late or awaits a retry. Such a node becomes no fallback. */
+    /** Whether an attempt at {@code node} was refused, is late or awaits a retry. */
     private boolean hasFailed(NodeId node) {
         return attempts.stream().anyMatch(attempt -> attempt.node.equals(node) && !attempt.isReliedOn());
+    }
+
+    /** Whether the node has failed at what the put still wants of it. Such a node becomes no fallback. */
+    private boolean isRuledOut(NodeId node) {
+        return attempts.stream()
+                .anyMatch(attempt -> attempt.node.equals(node) && !attempt.isReliedOn() && !isObsolete(attempt));
+    }
+
+    private boolean isAsked(NodeId node) {
+        return attempts.stream().anyMatch(attempt -> attempt.node.equals(node) && !isObsolete(attempt));
+    }
+
+    /**
+     * The node was asked in vain as an owner, and the ring change has since been completed or withdrawn, so that it is
+     * none. It may have refused for that reason alone, and can still keep a hint.
+     */
+    private boolean isObsolete(WriteAttempt attempt) {
+        return !attempt.isHint && !attempt.isReliedOn() && !owners.contains(attempt.node);
     }
 
     private boolean holdsAnyPlace(NodeId node) {

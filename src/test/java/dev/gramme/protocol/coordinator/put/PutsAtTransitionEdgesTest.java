@@ -194,6 +194,25 @@ class PutsAtTransitionEdgesTest {
     }
 
     @Test
+    void a_node_that_was_asked_as_a_new_owner_becomes_a_fallback_when_the_transition_is_withdrawn() {
+        TransitionCluster four = TransitionCluster.of(4, 4);
+        four.propose(four.nodes.ids.subList(0, 3));
+        Key key = four.movingKey(null, four.id(4));
+        stayingOwners(four, key).forEach(four.nodes::silentlyDown);
+        four.setPhase(four.id(4), null, false, new BitSet());
+        PutCommand command = four.nodes.command(key, CausalContext.EMPTY, "v");
+        long request = four.nodes.send(four.id(4), with(command, options(0, 2, false, 5_000)));
+        four.nodes.pass(50);
+        assertNull(four.nodes.puts.get(request));
+
+        four.withdraw();
+        four.setPhase(four.id(4), null, false, new BitSet());
+        four.nodes.pass(5_000);
+
+        assertInstanceOf(PutOutcome.Written.class, four.nodes.puts.get(request));
+    }
+
+    @Test
     void a_put_begun_under_an_outdated_ring_does_not_count_unfilled_places() {
         TransitionCluster five = TransitionCluster.of(5, 4);
         five.propose(five.nodes.ids);

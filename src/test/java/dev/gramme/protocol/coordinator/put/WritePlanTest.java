@@ -182,6 +182,20 @@ class WritePlanTest {
     }
 
     @Test
+    void a_node_that_has_refused_as_an_owner_is_the_last_fallback_once_it_owns_the_key_no_more() {
+        for (String former : List.of("c", "d")) {
+            begin(CHANGING, "a", 2, "abcds");
+            set(State.STORED, "a", former.equals("c") ? "d" : "c");
+            plan.ringChanged(former.equals("c") ? Topologies.settled(ring(2, "abd")) : SETTLED);
+            set(State.REFUSED, former);
+            set(State.LATE, "b");
+            assertThat(attempts()).endsWith("s>b");
+            set(State.LATE, "s>b");
+            assertThat(attempts()).contains(former + ">b");
+        }
+    }
+
+    @Test
     void a_growing_cluster_needs_all_old_owners_if_they_are_fewer_than_w() {
         begin(changing(ring(1, "a"), ring(2, "abc")), "a", 2, "abc");
         set(State.STORED, "b", "c");
