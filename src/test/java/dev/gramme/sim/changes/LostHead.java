@@ -73,7 +73,7 @@ final class LostHead {
         }
     }
 
-    private static long numberOf(Content head) {
+    static long numberOf(Content head) {
         return head.tombstone() ? 0 : new ByteReader(head.value()).varint("a page");
     }
 

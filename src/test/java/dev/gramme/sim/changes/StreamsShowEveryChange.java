@@ -87,6 +87,11 @@ public final class StreamsShowEveryChange {
     /** The writes that a history lacked in the latest comparison, because its shard had lost their events. */
     private final Set<Acknowledged> excusedWrites = new HashSet<>();
 
+    private final Backlog backlog = new Backlog();
+
+    /** When the final wait began, or a reader last made progress through the backlog. */
+    private long progressNanos;
+
     private int shardsToClose;
     private long endNanos = Long.MAX_VALUE;
     private boolean isHeadLost;
@@ -155,6 +160,9 @@ public final class StreamsShowEveryChange {
     void received(ChangesOutcome.Event event, long askedNanos) {
         GetOutcome.Read value = Objects.requireNonNull(event.value());
         copy.put(event.key(), value);
+        if (backlog.countDelivery(event.at())) {
+            progressNanos = cluster.timeline().nowNanos();
+        }
         // The value is read from the bucket, so the votes of the shard do not matter to it.
         if (!isStrong) {
             checkValue(event, value, askedNanos);
@@ -244,20 +252,21 @@ public final class StreamsShowEveryChange {
                 .sum();
     }
 
-    /** Runs the healed cluster until the copy equals the bucket, or the time is up. */
+    /** Runs the healed cluster until the copy equals the bucket, or the time is up. Reading the backlog renews it. */
     List<String> await() {
         for (Key key : writes.keySet()) {
             if (judges(any -> any.equals(key) || isOfShardOf(key, any))) {
                 compared.add(key);
             }
         }
-        long deadline = cluster.timeline().nowNanos() + LIMIT_NANOS;
+        backlog.measure(cluster, shards);
+        progressNanos = cluster.timeline().nowNanos();
         List<String> differences;
         do {
             differences = differences();
         } while (!differences.isEmpty()
                 && findings.isEmpty()
-                && cluster.timeline().nowNanos() < deadline);
+                && cluster.timeline().nowNanos() < progressNanos + LIMIT_NANOS);
         findings.addAll(differences);
         excusedCopies.forEach(key -> cluster.history().tally().excused(getClass(), Excuse.COPIES_LOST));
         excusedWrites.forEach(write -> cluster.history().tally().excused(getClass(), Excuse.COPIES_LOST));
