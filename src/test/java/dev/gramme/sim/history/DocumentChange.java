@@ -54,7 +54,7 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
         return kind == Kind.APPEND ? List.of(write.name(), write.name(), "end") : List.of();
     }
 
-    private boolean removes(String item) {
+    boolean removes(String item) {
         return switch (kind) {
             case ADD, APPEND, RENEW -> false;
             case DISCARD -> element.equals(item);

@@ -85,6 +85,26 @@ public final class StoredDocuments {
     }
 
     /**
+     * Returns whether a change has removed an element that it had read, although no name told who had added it.
+     *
+     * <p>Each attempt at a put without a context reads anew. A later one may keep the element, and remove the name of
+     * the change that added it. If the first attempt was replaced meanwhile, the put's own name goes too when the
+     * duplicates meet. {@link Documents#pastOf} then finds neither change, so only the remover's context can tell.
+     */
+    public boolean isRemovedWithoutName(String item, DocumentChange add, long untilNanos) {
+        List<DocumentChange> all = documents.changesOf(add.write().key());
+        List<Copy> keeping = all.stream()
+                .filter(put -> put.mayKeep(item, add) && put.write().hasReadAgain() && isRepeated(put, untilNanos))
+                .flatMap(put -> copiesOf(put, untilNanos).stream())
+                .toList();
+        return all.stream()
+                .filter(other ->
+                        other.removes(item) && !copiesOf(other, untilNanos).isEmpty())
+                .flatMap(other -> other.write().contexts().stream())
+                .anyMatch(read -> hasAny(read, keeping) && hasAny(read, copiesOf(add, untilNanos)));
+    }
+
+    /**
      * Returns why the read may show fields that a put or delete has not edited as its client had read them; else null.
      */
     public @Nullable Excuse excuseForRewriting(DocumentChange change, Read read) {

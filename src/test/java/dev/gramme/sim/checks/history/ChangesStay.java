@@ -59,8 +59,9 @@ public final class ChangesStay implements Checker {
 
     private boolean isRemoved(String item, DocumentChange change, Read read, Rewrites rewrites, History history) {
         boolean isRemoved = history.documents().changesOf(read.key()).stream()
-                .anyMatch(other -> change.mayKeep(item, other)
-                        || (other.write().beganNanos() < read.answeredNanos() && other.mayRemove(item, change)));
+                        .anyMatch(other -> change.mayKeep(item, other)
+                                || (other.write().beganNanos() < read.answeredNanos() && other.mayRemove(item, change)))
+                || history.storedDocuments().isRemovedWithoutName(item, change, read.answeredNanos());
         Excuse mistaken = isRemoved || item.equals(change.write().name())
                 ? null
                 : excuseForMistaking(change, read, rewrites, history);
