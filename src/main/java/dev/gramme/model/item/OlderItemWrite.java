@@ -64,7 +64,8 @@ final class OlderItemWrite {
             });
         }
         // The put requires that the item is still the one that was read. It also carries the read's context, so that it
-        // is not taken for an earlier attempt that found no item and was refused.
+        // is not taken for an earlier attempt that found no item and was refused. It asks for its value, which the
+        // key does not return if an attempt that read another version has acted, since the old item is then unknown.
         Version present = read.visible().latestValue();
         Preconditions unchanged = present == null
                 ? new Preconditions(true, null, Preconditions.Tags.ANY)

@@ -191,10 +191,16 @@ final class RecentRequests {
     /**
      * The digest of a refused request includes its conditions, so that {@link #find} does not repeat the refusal for a
      * request with other ones.
+     *
+     * <p>So does that of a put that returns its value. Such a put is a DynamoDB write during an upgrade, whose sender
+     * has read the item, and takes the returned value as proof that it has replaced that item. Another attempt of the
+     * same call may have written the same value over a later item, and must not be taken for this one.
      */
     private static int digest(PutCommand command, Result result) {
         CRC32C crc = command.action().checksum();
-        if (result != Result.DONE && command.mode() instanceof Preconditions preconditions) {
+        if (command.mode() instanceof Preconditions preconditions
+                && (result != Result.DONE
+                        || (command.action() instanceof Action.Put && preconditions.returnsValue()))) {
             ByteWriter conditions = new ByteWriter(64);
             ContextCodec.writeContext(conditions, command.seen());
             write(preconditions.match(), conditions);

@@ -238,6 +238,20 @@ class ItemCallTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"PUT", "DELETE", "SET n = :n"})
+    void an_attempt_that_another_has_overtaken_during_an_upgrade_does_not_return_the_item_that_it_read(String what) {
+        hasOlderOwners = true;
+        other("PUT");
+        ItemCall call = call(what, "", Returned.ALL_OLD, number(7));
+        afterNextRead = () -> {
+            other(ADD);
+            assertThat(run(call)).isEqualTo(number(2));
+        };
+
+        assertThatThrownBy(() -> run(call)).hasMessageContaining("its result is not known");
+    }
+
+    @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true"})
     void a_call_acts_once_during_an_upgrade_and_does_not_fail_on_its_own_result(boolean first, boolean second) {
         List<ItemCall> both = List.of(call(ADD, IF_ABSENT, Returned.NONE), call(ADD, "", Returned.NONE));
