@@ -46,7 +46,6 @@ public final class Documents {
     private final List<DocumentChange> changes = new ArrayList<>();
     private final SortedMap<Key, List<DocumentChange>> byKey = new TreeMap<>();
     private final List<Read> reads = new ArrayList<>();
-    private final SortedMap<Integer, List<String>> writtenLogs = new TreeMap<>();
 
     /**
      * Records a change that a client is about to send.
@@ -66,22 +65,6 @@ public final class Documents {
         changes.add(change);
         byKey.computeIfAbsent(key, k -> new ArrayList<>()).add(change);
         return change;
-    }
-
-    /** Records the document that a put sends back as its client has read it. */
-    public void writesBack(DocumentChange put, JsonObject json) {
-        writtenLogs.put(put.write().number(), logOf(json));
-    }
-
-    /** Returns the list that the client has sent with this put; empty if there is none. */
-    public List<String> logWrittenBy(DocumentChange put) {
-        return writtenLogs.getOrDefault(put.write().number(), List.of());
-    }
-
-    private static List<String> logOf(JsonObject json) {
-        return json.getJsonArray("log", new JsonArray()).stream()
-                .map(String.class::cast)
-                .toList();
     }
 
     void add(Read read) {
@@ -143,7 +126,7 @@ public final class Documents {
             JsonObject json = new JsonObject(version.content().value().text());
             count += json.getLong("count", 0L);
             json.getJsonArray("items", new JsonArray()).forEach(item -> items.add((String) item));
-            log.addAll(logOf(json));
+            json.getJsonArray("log", new JsonArray()).forEach(element -> log.add((String) element));
         }
         return new Content(count, items, log);
     }

@@ -34,8 +34,6 @@ public enum Excuse {
     UNINFORMED_WRITE,
     /** A put that missed its client's read has made a single value of a list with equal elements. */
     LIST_REWRITTEN,
-    /** Such a put has itself sent an append twice, as its client had read it ({@code rare-cases.md}). */
-    REPEAT_WRITTEN_BACK,
     /** A version of the document that had the change may have expired. */
     DOCUMENT_EXPIRED,
     /** A site without a confirmed time refuses to patch a document that may have expired. */

@@ -25,9 +25,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The appends that one of the {@link Rewrites} had read may be there or not, but at most once in the last reads.
  * Any other uninformed put leaves a <em>copy</em> of the list, which is a single value because it has equal elements.
  * It may keep a removed append, or hide another copy.
- *
- * <p>A client that has read an append twice during a network partition may send it back twice. If that put rewrites the
- * list, the repeat stays ({@code rare-cases.md}). The read that first showed it is judged like any other.
  */
 public final class ListsKeepAppends implements Checker {
     @Override
@@ -40,9 +37,6 @@ public final class ListsKeepAppends implements Checker {
             List<String> log = new ArrayList<>(shown.content().log());
             Set<String> names = new TreeSet<>(shown.content().items());
             history.tally().judges(getClass(), appends.isEmpty() ? null : excuse(appends, log, names, read, history));
-            if (fault(log, names, appends).isPresent()) {
-                removeRepeatsWrittenBack(appends, log, read, history);
-            }
             if (fault(log, names, appends).isPresent()) {
                 for (DocumentChange append : List.copyOf(appends)) {
                     if (RepeatedChanges.excuses(getClass(), append, read, history)) {
@@ -98,33 +92,6 @@ public final class ListsKeepAppends implements Checker {
             }
         }
         return any;
-    }
-
-    /** Removes as many repeats of each append as a client has sent in a put that has rewritten the list. */
-    private void removeRepeatsWrittenBack(List<DocumentChange> appends, List<String> log, Read read, History history) {
-        Rewrites rewrites = Rewrites.in(read, history);
-        List<List<String>> written = history.documents().changesOf(read.key()).stream()
-                .filter(put -> rewrites.has(put) || history.storedDocuments().isUninformed(put, read.answeredNanos()))
-                .map(history.documents()::logWrittenBy)
-                .toList();
-        for (DocumentChange append : appends) {
-            List<String> elements = append.appended();
-            int sent = written.stream()
-                    .mapToInt(list -> occurrences(elements, list))
-                    .max()
-                    .orElse(0);
-            for (int left = Math.min(sent, occurrences(elements, log)); left > 1; left--) {
-                int at = Collections.lastIndexOfSubList(log, elements);
-                log.subList(at, at + elements.size()).clear();
-                history.tally().excused(getClass(), Excuse.REPEAT_WRITTEN_BACK);
-            }
-        }
-    }
-
-    private static int occurrences(List<String> elements, List<String> log) {
-        List<String> rest = new ArrayList<>(log);
-        removeAll(elements, rest);
-        return (log.size() - rest.size()) / elements.size();
     }
 
     /** A copy of the list is never withdrawn, so a delete removes it even if it misses the name of an append. */

@@ -214,7 +214,6 @@ public final class DocumentClient {
             items.add(added);
         }
         json.put("items", items);
-        cluster.history().documents().writesBack(change, json);
         send(change, Bytes.utf8(json.encode()), written -> {
             if (finished || key.equals(BRIEF) || read.past.context().isEmpty() || random.chance(0.4)) {
                 begin();
