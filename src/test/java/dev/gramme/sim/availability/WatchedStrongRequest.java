@@ -232,11 +232,12 @@ public final class WatchedStrongRequest {
                 .count();
         WorstCase worst = new WorstCase(2 * hopMillis + far, far, delayMillis, silent.size(), 0, refusing);
         int rivalBallots = Math.max(0, prepared.size() - 1);
-        if (silent.isEmpty() && delayMillis == 0 && worst.isAmple(timeoutMillis, rivalBallots) && isCalm()) {
+        boolean isUndisturbed = silent.isEmpty() && delayMillis == 0 && isCalm();
+        if (isUndisturbed && worst.isAmple(timeoutMillis, rivalBallots)) {
             return null;
         }
         if (rings.size() > 1) {
-            return Excuse.NOT_IN_RING;
+            return isUndisturbed && worst.isAmple(timeoutMillis, 0) ? Excuse.PROPOSERS_COMPETED : Excuse.NOT_IN_RING;
         }
         long progressMillis = silent.stream()
                 .filter(progressNanos::containsKey)

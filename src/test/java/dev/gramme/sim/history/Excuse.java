@@ -11,6 +11,8 @@ public enum Excuse {
      * whose hint has expired has one replica fewer.
      */
     COPIES_LOST,
+    /** A wiped founder founded its cluster again, and purged tombstones without the nodes that had the last copies. */
+    FOUNDER_PURGED_ALONE,
     /** With {@code --durability interval}, a power failure lost the write before its fsync. */
     NOT_YET_SYNCED,
     /** The first attempt was forgotten with its disks or its purged tombstone. */
