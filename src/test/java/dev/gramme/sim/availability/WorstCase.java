@@ -25,7 +25,7 @@ record WorstCase(long roundTrip, long far, long delay, int silentOwners, int sil
     private static final long LOCAL_WORK = 150;
 
     /**
-     * What decides how long the asked node waits for a silent proposer.
+     * The inputs of the asked node's timeout for a silent proposer.
      *
      * @param nodeTimeout the timeout that the request carries, which is longer than the client's if that gives up early
      * @param underLoad how long the load let a healthy proposer take; 0 without load
