@@ -129,7 +129,7 @@ class FullDiskIT {
         try (TestCluster cluster = TestCluster.start(directory, 1, "--replicas", "1", "--partitions", "16")) {
             TestNode node = cluster.node(1);
             fill(node);
-            deleteHalf(node);
+            deleteHalf(node, /* mayLackRoom= */ false);
             awaitRoom(node);
 
             node.kill9();
@@ -138,7 +138,7 @@ class FullDiskIT {
             readBack(node);
             assertThat(put(node, "refused").statusCode()).isEqualTo(507);
             assertThat(node.get("/v1/cluster/members").body()).contains("\"writable\":false");
-            deleteHalf(node);
+            deleteHalf(node, /* mayLackRoom= */ true);
 
             TestNode added = cluster.add("n2");
             Operator.commitJoins(node, "n2");
@@ -156,13 +156,21 @@ class FullDiskIT {
         }
     }
 
-    private void deleteHalf(TestNode node) {
+    /** @param mayLackRoom only the ballast's room is left, all of which a flush or a rewrite may take until it ends */
+    private void deleteHalf(TestNode node, boolean mayLackRoom) {
         for (int left = acknowledged.size() / 2; left > 0; left--) {
             String path = "/v1/kv/disk/" + acknowledged.removeLast();
             String context =
                     node.get(path).headers().firstValue("Gramme-Context").orElseThrow();
-            HttpResponse<String> deleted = node.send(
-                    path, request -> request.header("Gramme-Context", context).DELETE());
+            HttpResponse<String> deleted = Awaitility.await("a delete has room")
+                    .pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofMinutes(1))
+                    .until(
+                            () -> node.send(
+                                    path,
+                                    request -> request.header("Gramme-Context", context)
+                                            .DELETE()),
+                            response -> !mayLackRoom || response.statusCode() != 507);
             assertThat(deleted.statusCode()).as(deleted.body()).isEqualTo(204);
         }
     }
