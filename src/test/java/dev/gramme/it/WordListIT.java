@@ -12,20 +12,20 @@ import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("native-in-ci")
 class WordListIT {
     private static final Path WORDS = Path.of("/usr/share/dict/american-english");
-    /** Every tenth word gives enough keys for a minute of load. */
+    /** Every tenth word gives enough keys for the faults, although the native executable needs only seconds. */
     private static final int STEP = 10;
 
     private static final int READERS = 48;
@@ -49,25 +49,21 @@ class WordListIT {
     void every_word_is_read_back_after_an_import_through_a_killed_and_a_paused_node() throws Exception {
         Prerequisites.require(Files.exists(WORDS), "needs " + WORDS + " (apt-get install wamerican)");
         Path words = Files.write(directory.resolve("words"), sample(Files.readAllLines(WORDS)));
-        try (TestCluster cluster = TestCluster.start(directory, 5);
-                ExecutorService background = Executors.newVirtualThreadPerTaskExecutor()) {
-            String[] command = {
-                "import", words.toString(), "--bucket", "words", "--concurrency", "192", "--url", cluster.urls()
-            };
-            Process killed = Program.start(directory.resolve("killed.txt"), command);
-            awaitImported(cluster, words, 0.05);
-            killed.destroyForcibly().waitFor();
-            Future<Program.Run> importing = background.submit(() -> Program.run(directory, command));
-            awaitImported(cluster, words, 0.15);
-            cluster.node(5).kill9();
-            awaitImported(cluster, words, 0.35);
-            cluster.node(4).pause();
-            awaitImported(cluster, words, 0.55);
-            cluster.node(4).resume();
-            cluster.node(5).start();
-            Program.Run done = finish(importing);
-            assertThat(done.status()).as(done.err()).isZero();
-            assertThat(done.err()).startsWith("continuing after record ");
+        try (TestCluster cluster = TestCluster.start(directory, 5)) {
+            try (RunningImport killed = new RunningImport(cluster, words, directory.resolve("killed.txt"))) {
+                killed.awaitRunningAt(0.05);
+            }
+            try (RunningImport continued = new RunningImport(cluster, words, directory.resolve("continued.txt"))) {
+                continued.awaitRunningAt(0.15);
+                cluster.node(5).kill9();
+                continued.awaitRunningAt(0.35);
+                cluster.node(4).pause();
+                continued.awaitImported(0.55);
+                cluster.node(4).resume();
+                cluster.node(5).start();
+                continued.awaitSuccess();
+                assertThat(continued.output()).startsWith("continuing after record ");
+            }
             cluster.awaitReady();
             Members.awaitAllUp(cluster);
             Members.awaitNoHints(cluster);
@@ -80,29 +76,6 @@ class WordListIT {
                 .filter(i -> i % STEP == 0)
                 .mapToObj(words::get)
                 .toList();
-    }
-
-    private static Program.Run finish(Future<Program.Run> importing) throws InterruptedException, ExecutionException {
-        return importing.get();
-    }
-
-    /** Waits until the import has written this share of the words, according to its progress file. */
-    private void awaitImported(TestCluster cluster, Path words, double share) throws IOException {
-        long total;
-        try (Stream<String> lines = Files.lines(words)) {
-            total = lines.count();
-        }
-        Path progress = directory.resolve("words.gramme-import");
-        Awaitility.await("import at " + share)
-                .atMost(Duration.ofMinutes(5))
-                .pollInterval(Duration.ofMillis(50))
-                .until(() -> {
-                    if (!Files.exists(progress)) {
-                        return false;
-                    }
-                    String[] fields = Files.readString(progress).strip().split(" ");
-                    return fields.length > 1 && Long.parseLong(fields[1]) >= share * total;
-                });
     }
 
     /** Reads every word with R = 2 from different nodes. Each must have exactly one version. */
@@ -134,5 +107,90 @@ class WordListIT {
 
     private static String encode(String word) {
         return URLEncoder.encode(word, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /** A {@code gramme import} in the background. Closing kills it. */
+    private static final class RunningImport implements AutoCloseable {
+        private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+        private final Path log;
+        private final Path progress;
+        private final long total;
+        private final Process process;
+
+        RunningImport(TestCluster cluster, Path words, Path log) throws IOException {
+            this.log = log;
+            this.progress = words.resolveSibling(words.getFileName() + ".gramme-import");
+            this.total = Files.readAllLines(words).size();
+            this.process = Program.start(
+                    log,
+                    "import",
+                    words.toString(),
+                    "--bucket",
+                    "words",
+                    "--concurrency",
+                    "192",
+                    "--url",
+                    cluster.urls());
+        }
+
+        /** As {@link #awaitImported}, but the import must still run, or the next fault would test nothing. */
+        void awaitRunningAt(double share) throws IOException {
+            awaitImported(share);
+            assertThat(process.isAlive())
+                    .as("still running at %s: %s", share, report())
+                    .isTrue();
+        }
+
+        /**
+         * Waits until this share of the words is written. The progress file may never show it: while one batch waits
+         * for a paused node, the others can write all later words. The import then ends with that batch, and deletes
+         * the file.
+         */
+        void awaitImported(double share) throws IOException {
+            await("import at " + share, () -> !process.isAlive() || savedProgress() >= share * total);
+        }
+
+        void awaitSuccess() throws IOException {
+            await("the end of the import", () -> !process.isAlive());
+        }
+
+        /** Also fails if the import has ended with an error. */
+        private void await(String what, Callable<Boolean> condition) throws IOException {
+            try {
+                Awaitility.await(what)
+                        .atMost(TIMEOUT)
+                        .pollInterval(Duration.ofMillis(50))
+                        .until(condition);
+            } catch (ConditionTimeoutException timeout) {
+                throw new AssertionError(timeout.getMessage() + "\n" + report(), timeout);
+            }
+            if (!process.isAlive() && process.exitValue() != 0) {
+                throw new AssertionError("while waiting for " + what + ": " + report());
+            }
+        }
+
+        private long savedProgress() throws IOException {
+            try {
+                return Long.parseLong(Files.readString(progress).split(" ", -1)[1]);
+            } catch (NoSuchFileException notYetOrNoLonger) {
+                return 0;
+            }
+        }
+
+        String output() throws IOException {
+            return Files.readString(log);
+        }
+
+        private String report() throws IOException {
+            String state = process.isAlive() ? "is running" : "has ended with status " + process.exitValue();
+            return "the import " + state + ", and its progress file shows " + savedProgress() + " of " + total + "\n"
+                    + output();
+        }
+
+        @Override
+        public void close() {
+            process.destroyForcibly().onExit().join();
+        }
     }
 }
