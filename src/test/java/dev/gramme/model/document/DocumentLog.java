@@ -4,6 +4,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -29,6 +30,19 @@ public record DocumentLog(
                 document.changes().forgotten(),
                 recent,
                 document.changes().uninformed());
+    }
+
+    /** Returns the changes that have set a field to a value that is still there once the siblings are merged. */
+    public static CausalContext settersOf(String pointer, VersionSet state) {
+        ResentChanges resent = ResentChanges.of(state);
+        Document merged = Document.EMPTY;
+        for (Version sibling : state.siblings()) {
+            merged = merged.merge(DocumentState.documentOf(sibling), resent);
+        }
+        return CausalContext.EMPTY.withDots(ByPath.ofParts(merged.parts()).at(Leaf.path(pointer)).stream()
+                .filter(Part::isLive)
+                .map(part -> part.written().dot())
+                .toList());
     }
 
     /** Selects the increments that a version counts in numbers whose sum in this context it has forgotten. */

@@ -84,6 +84,13 @@ public final class StoredDocuments {
         return copiesOf(change, untilNanos).size() > 1;
     }
 
+    /** Returns whether the read has a value of {@code count} that this put has set, as if its client had edited it. */
+    public boolean hasSetCount(DocumentChange put, Read read) {
+        return replacesOwnRead(put)
+                && read.outcome() instanceof GetOutcome.Read answer
+                && hasAny(DocumentLog.settersOf("/count", answer.replicaState()), copiesOf(put, read.answeredNanos()));
+    }
+
     /**
      * Returns whether a change has removed an element that it had read, although no name told who had added it.
      *

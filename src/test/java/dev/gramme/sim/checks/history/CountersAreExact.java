@@ -23,7 +23,11 @@ import java.util.stream.LongStream;
  *
  * <p>The count may be off by the amounts of {@link RepeatedChanges}. It may also keep an increment whose removal was
  * forgotten before the increment arrived, or all that an uninformed delete had read, if that sum was forgotten before
- * the delete arrived. Nothing else is excused.
+ * the delete arrived.
+ *
+ * <p>One of the {@link RepeatedChanges} may also count differently for a put's node than for its client. The put then
+ * seems to have edited the count, and sets it. Concurrent removals miss that value, so the count may be off by any
+ * amount while the value is there. Nothing else is excused.
  */
 public final class CountersAreExact implements Checker {
     @Override
@@ -62,7 +66,17 @@ public final class CountersAreExact implements Checker {
         if (isSumKept) {
             history.tally().excused(getClass(), Excuse.MEMORY_EXCEEDED);
         }
-        return isSumKept;
+        return isSumKept || isSetByMisledPut(shown, history);
+    }
+
+    private boolean isSetByMisledPut(Documents.Shown shown, History history) {
+        Read read = shown.read();
+        List<DocumentChange> all = history.documents().changesOf(read.key());
+        return all.stream()
+                .filter(put -> shown.content().items().contains(put.write().name())
+                        && history.storedDocuments().hasSetCount(put, read))
+                .flatMap(put -> all.stream().filter(put::hasSeen))
+                .anyMatch(change -> change.amount() > 0 && RepeatedChanges.excuses(getClass(), change, read, history));
     }
 
     /** Takes only the increments whose names are gone, so that none may count twice. */
