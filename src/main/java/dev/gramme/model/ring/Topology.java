@@ -264,6 +264,14 @@ public record Topology(
         return Collections.unmodifiableSortedSet(members);
     }
 
+    /**
+     * Whether a transition is in progress, and {@code node} is a member of either ring. Other nodes may not even hear
+     * of the transition, so it relies on nothing that they hold.
+     */
+    public boolean isInTransition(NodeId node) {
+        return target() != null && members().contains(node);
+    }
+
     /** Returns the member that either ring calls evicted; null if there is none. */
     public @Nullable NodeId evicted() {
         return settled.evicted() instanceof NodeId evicted ? evicted : latest().evicted();

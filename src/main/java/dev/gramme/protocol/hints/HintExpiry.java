@@ -122,11 +122,11 @@ final class HintExpiry {
         absence.limitReached = isLimitReached;
         // A node outside the ring may stop or join again soon, so it passes its hints to the other owners without
         // waiting for a limit. It still waits OUTSIDE_MILLIS, so that one missed ping does not cost an owner its hints,
-        // and keeps them until any ring change has ended. A member expires hints only while its own disk takes writes,
-        // because an expired hint becomes several new ones.
+        // and keeps them until a ring change that excludes it has ended. A member expires hints only while its own disk
+        // takes writes, because an expired hint becomes several new ones.
         boolean isOutside = !event.cluster().view().serves(context.self());
         boolean mayExpire = isOutside
-                ? event.cluster().view().topology().target() == null
+                ? !event.cluster().view().topology().isInTransition(context.self())
                 : event.cluster().view().isWritable(context.self());
         if (mayExpire && excessBytes > limits.bytesPerOwner() / HURRY_SHARE) {
             absence.hurriedUntilNanos = event.nanosIn(HURRY_MILLIS);

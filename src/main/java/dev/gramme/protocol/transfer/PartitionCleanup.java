@@ -17,8 +17,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Drops the data of partitions that this node does not own, while the ring does not change. Such data remains after a
- * change that gave the partitions to others, and after a change that was cancelled.
+ * Drops the data of partitions that this node does not own, while it takes part in no ring change. Such data remains
+ * after a change that gave the partitions to others, and after a change that was cancelled.
  *
  * <p>A few partitions are dropped at a time. A partition stays while this node has hints of it, because some hints
  * point to the stored data instead of holding a copy. It also stays while its owners may lack some of the data: they
@@ -106,10 +106,14 @@ public final class PartitionCleanup {
         }
     }
 
-    /** Whether this node knows a ring, no change is in progress, and it does not own the partition. */
+    /**
+     * Whether this node knows a ring, takes part in no change, and does not own the partition. A node outside both
+     * rings must not wait for a change: that may wait for a dead member, which this node can replace only once it is
+     * empty.
+     */
     private boolean isDroppable(int partition) {
         return topology != null
-                && topology.target() == null
+                && !topology.isInTransition(self)
                 && topology.settled().version() > 0
                 && !topology.settled().owns(self, partition);
     }

@@ -47,7 +47,7 @@
  * for less; the source sends smaller pages and lets requests wait. A request that has waited for half of its timeout is
  * answered with "ask later", so a transfer also succeeds at the lowest rate.
  *
- * <p><b>Dropping.</b> While the ring does not change, {@link PartitionCleanup} drops the partitions
+ * <p><b>Dropping.</b> While a node takes part in no ring change, {@link PartitionCleanup} drops the partitions
  * that this node does not own, once their owners have the data ({@code HandoffBeforeDrop}). The node then continues as
  * a new actor. So if it gains the partition again, no new dot covers a version that it has dropped.
  */

@@ -215,7 +215,26 @@ class HintExpiryTest {
     }
 
     @Test
-    void a_node_outside_the_ring_keeps_its_hints_until_the_ring_change_has_ended() {
+    void a_node_outside_both_rings_passes_its_hints_on_during_a_ring_change() {
+        MiniCluster four = four(new HintLimits(1 << 20, 10 * AGE_MILLIS));
+        List<NodeId> owners = four.owners(KEY);
+        NodeId holder = four.nonOwner(KEY);
+        four.down(owners.get(2));
+        four.put(owners.get(0), KEY, CausalContext.EMPTY, "v");
+        Ring without = Claim.change(
+                four.ring, owners.stream().map(four.ring.members()::get).toList());
+        Ring next = Claim.change(without, without.members().values());
+        Proposal waiting = new Proposal(1, owners.get(0), without.version(), next, new TreeSet<>());
+
+        four.setTopology(holder, Topologies.of(1, without, waiting, null, false, new BitSet()));
+        four.pass(2 * HintExpiry.OUTSIDE_MILLIS);
+
+        assertEquals(1, four.count(MetricEvent.HINT_RETIRED));
+        assertEquals(0, four.hints(owners.get(2)));
+    }
+
+    @Test
+    void an_excluded_member_keeps_its_hints_until_the_ring_change_has_ended() {
         MiniCluster four = four(new HintLimits(1 << 20, 10 * AGE_MILLIS));
         List<NodeId> owners = four.owners(KEY);
         NodeId holder = four.nonOwner(KEY);

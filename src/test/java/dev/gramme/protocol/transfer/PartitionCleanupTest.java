@@ -203,6 +203,23 @@ class PartitionCleanupTest {
     }
 
     @Test
+    void a_node_outside_both_rings_hands_off_and_drops_during_a_ring_change() {
+        Ring without =
+                Claim.change(ring(1, OTHER), List.of(new RingMember(OTHER, "z", 100), new RingMember(THIRD, "z", 100)));
+        Ring next = Claim.change(without, without.members().values());
+        Proposal waiting = new Proposal(1, OTHER, without.version(), next, new TreeSet<>());
+        disk.losses.markIncomplete(PARTITION);
+
+        cleanup.topologyChanged(Topologies.of(++epoch, without, waiting, null, false, new BitSet()));
+        pass(1);
+        assertTrue(disk.holds);
+
+        disk.isWritable = true;
+        pass(1);
+        tickAndDrop();
+    }
+
+    @Test
     void a_node_that_knows_no_ring_drops_nothing() {
         cleanup.topologyChanged(Topologies.settled(Ring.empty(1, 1)));
 
