@@ -20,6 +20,7 @@ import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A retry that is refused, or finds nothing to delete, stores an empty change all the same. The document remembers
  * it, so that a delayed earlier attempt does not act after the client has its answer.
+ *
+ * <p>A retry that finds an earlier attempt also stores an empty change, because that attempt may be on a single disk.
+ * Each version holds the whole document, so the new one takes the attempt to as many nodes as any write needs.
  */
 public final class MergedItemWrite {
     /**
@@ -80,7 +84,8 @@ public final class MergedItemWrite {
         // This looks only for the call's idempotency key, so it finds an earlier attempt of any kind of write.
         if (DocumentState.remembers(read.replicaState(), delete)) {
             // Concurrent clients of such a table may be shown the same item anyway.
-            return new ItemStep.Done(ItemResult.of(write, before, before));
+            return replicateEarlierAttempt(
+                    command(delete, read), () -> new ItemStep.Done(ItemResult.of(write, before, before)));
         }
         // The empty change that records a refusal. It has another idempotency key, because the call's own one means
         // that the call was carried out.
@@ -96,17 +101,17 @@ public final class MergedItemWrite {
             if (!call.mayBeRetry() || refusal.kind() != Refusal.Kind.CONDITION_FAILED) {
                 throw refusal;
             }
-            return store(refused, read, () -> {
+            return store(command(refused, read), () -> {
                 throw refusal;
             });
         }
         ItemStep done = new ItemStep.Done(ItemResult.of(write, before, after));
         if (after == null) {
             refuseUnconfirmedMiss(read);
-            return before == null && !call.mayBeRetry() ? done : store(delete, read, () -> done);
+            return before == null && !call.mayBeRetry() ? done : store(command(delete, read), () -> done);
         }
         Change change = Change.patch(StoredItems.bytes(operations(before, after)));
-        return store(change.asPatch(call.idempotencyKey()), read, () -> done);
+        return store(command(change.asPatch(call.idempotencyKey()), read), () -> done);
     }
 
     /** The owners may have the item, so the SDK must try again. */
@@ -116,49 +121,60 @@ public final class MergedItemWrite {
         }
     }
 
-    private ItemStep store(Action action, GetOutcome.Read read, Supplier<ItemStep> then) {
+    private PutCommand command(Action action, GetOutcome.Read read) {
         VersionSet seen = read.versions();
-        return store(
-                new PutCommand(call.key(), seen.context(), seen.latestTime(), action, MAJORITY).withFound(read), then);
-    }
-
-    /** Writes to a majority if it can. Otherwise any two nodes suffice, or one that can reach no other. */
-    private ItemStep store(PutCommand command, Supplier<ItemStep> then) {
-        return new ItemStep.Put(command, first -> {
-            if (first.equals(PutOutcome.NO_MEMORY)) {
-                // No reason to settle for fewer replicas.
-                throw Refusal.of(Failure.NO_MEMORY, PutOutcome.NO_MEMORY.detail());
-            }
-            RequestOptions again = first instanceof PutOutcome.Indeterminate
-                    ? ANY_NODE.withDuplicate(RequestOptions.Duplicate.FURTHER)
-                    : ANY_NODE;
-            return isDone(first)
-                    ? then.get()
-                    : new ItemStep.Put(command.withOptions(again), second -> {
-                        check(first, second);
-                        return then.get();
-                    });
-        });
-    }
-
-    /**
-     * A reused idempotency key counts as success: an earlier attempt of this call has stored a different change under
-     * it.
-     */
-    private static boolean isDone(PutOutcome outcome) {
-        return outcome instanceof PutOutcome.Written
-                || (outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED);
+        return new PutCommand(call.key(), seen.context(), seen.latestTime(), action, MAJORITY).withFound(read);
     }
 
     /** @throws RefusedChangeException if the item would go beyond the limits of documents */
-    private static void check(PutOutcome first, PutOutcome second) {
-        if (isDone(second)) {
-            return;
-        }
-        if (first instanceof PutOutcome.Failed && second instanceof PutOutcome.Failed(Failure why, String detail)) {
-            throw why == Failure.CHANGE_REFUSED ? new RefusedChangeException(detail) : Refusal.of(why, detail);
-        }
-        throw ItemCall.unknown("no node has confirmed it");
+    private ItemStep store(PutCommand command, Supplier<ItemStep> then) {
+        return put(command, outcome -> switch (outcome) {
+            case PutOutcome.Written written -> then.get();
+            // The coordinator has an earlier attempt that the read has missed, and that made a different change. The
+            // empty change may get another coordinator, so only a retry whose read finds the attempt can succeed.
+            case PutOutcome.Failed failed
+            when isKeyReused(failed) ->
+                replicateEarlierAttempt(command, () -> {
+                    throw ItemCall.unknown("an earlier attempt may not be replicated yet");
+                });
+            case PutOutcome.Failed(Failure why, String detail) ->
+                throw why == Failure.CHANGE_REFUSED ? new RefusedChangeException(detail) : Refusal.of(why, detail);
+            case PutOutcome.Indeterminate unknown -> throw ItemCall.unknown("no node has confirmed it");
+        });
+    }
+
+    /** Stores an empty change in place of the command's. Its idempotency key is neither the call's nor a refusal's. */
+    private ItemStep replicateEarlierAttempt(PutCommand command, Supplier<ItemStep> then) {
+        Action empty = Change.RENEWAL.asPatch(call.idempotencyKey().sha256().sha256());
+        PutCommand replicating = new PutCommand(call.key(), command.seen(), command.seenTime(), empty, MAJORITY);
+        return put(replicating.withMode(command.mode()), outcome -> {
+            if (outcome instanceof PutOutcome.Written) {
+                return then.get();
+            }
+            throw ItemCall.unknown("an earlier attempt could not be replicated");
+        });
+    }
+
+    /** Writes to a majority if it can. Otherwise any two nodes suffice, or one that can reach no other. */
+    private static ItemStep put(PutCommand command, Function<PutOutcome, ItemStep> then) {
+        return new ItemStep.Put(command, first -> {
+            // A lack of memory is no reason to settle for fewer replicas.
+            if (first instanceof PutOutcome.Written || isKeyReused(first) || first.equals(PutOutcome.NO_MEMORY)) {
+                return then.apply(first);
+            }
+            boolean mayBeWritten = first instanceof PutOutcome.Indeterminate;
+            RequestOptions again = mayBeWritten ? ANY_NODE.withDuplicate(RequestOptions.Duplicate.FURTHER) : ANY_NODE;
+            return new ItemStep.Put(
+                    command.withOptions(again),
+                    second -> then.apply(
+                            mayBeWritten && second instanceof PutOutcome.Failed && !isKeyReused(second)
+                                    ? first
+                                    : second));
+        });
+    }
+
+    private static boolean isKeyReused(PutOutcome outcome) {
+        return outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED;
     }
 
     /**

@@ -4,8 +4,12 @@ import static dev.gramme.model.item.ItemWrites.number;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gramme.model.document.Change;
+import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.item.ItemWrite.Returned;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -72,7 +76,11 @@ class ItemCallTest {
 
     /** Returns the attribute {@code n} of the answer. */
     private @Nullable Value run(ItemCall call) {
-        ItemStep step = call.begin(hasOlderOwners);
+        return run(call.begin(hasOlderOwners));
+    }
+
+    private @Nullable Value run(ItemStep first) {
+        ItemStep step = first;
         while (true) {
             switch (step) {
                 case ItemStep.Get get -> {
@@ -209,6 +217,76 @@ class ItemCallTest {
         five.heal();
         five.pass(3_000);
         assertThat(stored()).isEqualTo(number(2));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PUT, 7", "ADD n :n, 8", "DELETE,"})
+    void a_retry_that_finds_its_first_attempt_at_one_node_is_acknowledged_only_with_a_second_replica(
+            String what, @Nullable Integer expected) {
+        use(ConflictPolicy.MERGE);
+        other("PUT");
+        ItemCall call = call(what, "", Returned.NONE, number(7));
+        NodeId holder = five.owners(KEY).getLast();
+        attemptOnlyAt(holder, call);
+        ItemStep.Get read = (ItemStep.Get) call.begin(false);
+        ItemStep found = read.then().apply(five.get(holder, KEY));
+
+        five.lost = flight -> false;
+        run(found);
+
+        assertThat(ownersThatRemember(call)).isGreaterThan(1);
+        if (expected == null) {
+            assertThat(five.get(outsider, KEY).latestValue().isEmpty()).isTrue();
+        } else {
+            assertThat(stored()).isEqualTo(number(expected));
+        }
+    }
+
+    @Test
+    void a_retry_whose_read_misses_a_different_first_attempt_spreads_it_for_the_next_retry() {
+        use(ConflictPolicy.MERGE);
+        other("PUT");
+        ItemCall call = call("SET n = n + :n", "", Returned.NONE);
+        GetOutcome.Read older = five.get(outsider, KEY);
+        other(ADD);
+        attemptOnlyAt(five.owners(KEY).getFirst(), call);
+        five.lost = flight -> false;
+        ItemStep missed = ((ItemStep.Get) call.begin(false)).then().apply(older);
+
+        assertThatThrownBy(() -> run(missed)).hasMessageContaining("may have been carried out");
+
+        assertThat(ownersThatRemember(call)).isGreaterThan(1);
+        run(call);
+        assertThat(stored()).isEqualTo(number(3));
+    }
+
+    @Test
+    void a_retry_that_can_store_nothing_does_not_deny_the_attempt_that_it_has_found() {
+        use(ConflictPolicy.MERGE);
+        ItemCall call = call(ADD, "", Returned.NONE);
+        run(call);
+        PutOutcome full = new PutOutcome.Failed(Failure.STORAGE_FULL, "no room");
+        ItemStep.Put first =
+                (ItemStep.Put) ((ItemStep.Get) call.begin(false)).then().apply(five.get(outsider, KEY));
+        ItemStep.Put second = (ItemStep.Put) first.then().apply(full);
+
+        assertThatThrownBy(() -> second.then().apply(full)).hasMessageContaining("may have been carried out");
+    }
+
+    /** Leaves the network losing all replicas of writes. */
+    private void attemptOnlyAt(NodeId owner, ItemCall call) {
+        ItemStep.Put put =
+                (ItemStep.Put) ((ItemStep.Get) call.begin(false)).then().apply(five.get(owner, KEY));
+        five.lost = flight -> flight.message() instanceof Message.ReplicaPut;
+        five.send(owner, put.command().withOptions(put.command().options().withW(1)));
+        assertThat(ownersThatRemember(call)).isOne();
+    }
+
+    private long ownersThatRemember(ItemCall call) {
+        return five.owners(KEY).stream()
+                .filter(id ->
+                        DocumentState.remembers(five.held(id, KEY), Change.RENEWAL.asPatch(call.idempotencyKey())))
+                .count();
     }
 
     @Test

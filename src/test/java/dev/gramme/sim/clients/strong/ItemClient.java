@@ -294,10 +294,15 @@ public final class ItemClient {
                 process.get(get.command(), read -> run(process, () -> get.then().apply(read), onWritten, answer));
             case ItemStep.Put put ->
                 process.put(put.command(), wrote -> {
-                    if (wrote instanceof PutOutcome.Written written) {
-                        onWritten.accept(put.command(), written);
-                    }
-                    run(process, () -> put.then().apply(wrote), onWritten, answer);
+                    Supplier<ItemStep> following = () -> {
+                        // This throws if the write acknowledges nothing.
+                        ItemStep after = put.then().apply(wrote);
+                        if (wrote instanceof PutOutcome.Written written) {
+                            onWritten.accept(put.command(), written);
+                        }
+                        return after;
+                    };
+                    run(process, following, onWritten, answer);
                 });
             case ItemStep.Done done -> answer.accept(new Answer(Result.DONE, done.result()));
         }
