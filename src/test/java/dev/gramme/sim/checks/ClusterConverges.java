@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 /**
  * Checks that a healed cluster converges within a time limit:
  * <ul>
+ *   <li>No late duplicate is in flight. It may carry a version that no disk has any more.
  *   <li>All nodes use the same ring, and no ring change is in progress.
  *   <li>All hints are delivered.
  *   <li>Each partition is on its owners alone, complete, and with equal states and trees.
@@ -39,6 +40,9 @@ import java.util.function.Supplier;
 public final class ClusterConverges {
     private static final long LIMIT_NANOS = 90 * Timeline.SECOND;
     private static final long POLL_NANOS = Timeline.SECOND / 2;
+
+    /** The time that a node has to store what a late duplicate carries. */
+    private static final long HANDLING_NANOS = Timeline.SECOND;
 
     /** Transfers and rebuilds take few partitions at a time, so distant nodes need longer. */
     private static final long ROUND_TRIPS_PER_PARTITION = 4;
@@ -95,6 +99,9 @@ public final class ClusterConverges {
     }
 
     private List<String> remaining() {
+        if (cluster.timeline().nowNanos() < cluster.network().lastLateCopyNanos() + HANDLING_NANOS) {
+            return List.of("a late duplicate was still in flight");
+        }
         List<String> remaining = new ArrayList<>();
         if (cluster.pendingHints() > 0) {
             remaining.add(cluster.pendingHints() + " hints were still waiting");

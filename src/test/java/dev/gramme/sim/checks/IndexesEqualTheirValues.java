@@ -70,12 +70,6 @@ public final class IndexesEqualTheirValues {
         if (buckets.isEmpty()) {
             return List.of();
         }
-        if (rollbacks().isOfAllDisks(any -> true)) {
-            // An update from before the restore may still be on its way, and could spoil an entry after the repair.
-            cluster.timeline()
-                    .runUntil(Math.max(
-                            cluster.timeline().nowNanos(), cluster.network().lastLateCopyNanos()));
-        }
         long deadlineNanos = cluster.timeline().nowNanos() + LIMIT_NANOS;
         List<String> remaining =
                 await(deadlineNanos, () -> wrongEntries.stream().allMatch(WrongEntries::isUndone));

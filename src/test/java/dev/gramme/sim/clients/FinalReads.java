@@ -11,7 +11,6 @@ import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.Read;
@@ -74,11 +73,9 @@ public final class FinalReads {
         return finalStates;
     }
 
-    /** Whether the keys of a converged cluster may yet be purged, expire, or get the late duplicate of a message. */
+    /** Whether the keys of a converged cluster may yet be purged or expire. */
     private boolean mayStillChange() {
-        return cluster.isPurging()
-                || cluster.workload().ttlShare() > 0
-                || cluster.scenario().has(Fault.LATE_COPIES);
+        return cluster.isPurging() || cluster.workload().ttlShare() > 0;
     }
 
     /** Waits for the reads and their repairs. Background work may keep other requests in flight for ever. */
