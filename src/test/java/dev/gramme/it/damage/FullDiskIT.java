@@ -7,6 +7,7 @@ import dev.gramme.it.harness.SmallDisk;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.storage.Fixture;
+import dev.gramme.storage.directory.Ballast;
 import dev.gramme.testing.FreePorts;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -16,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -34,8 +37,7 @@ class FullDiskIT {
 
     private static final int LARGE_MEBIBYTES = 256;
     private static final String VALUE = Fixture.noise(1, 512 << 10);
-    private static final int MAX_WRITES = 400;
-    private static final int ENOUGH_REFUSALS = 20;
+    private static final int FURTHER_WRITES = 20;
 
     @TempDir
     private Path directory;
@@ -111,7 +113,7 @@ class FullDiskIT {
                         write(cluster);
                         return cluster.node(2).get("/v1/cluster/members").body().contains("\"writable\":false");
                     });
-            for (int i = 0; i < ENOUGH_REFUSALS; i++) {
+            for (int i = 0; i < FURTHER_WRITES; i++) {
                 write(cluster);
             }
             for (TestNode node : cluster.nodes()) {
@@ -131,6 +133,7 @@ class FullDiskIT {
             fill(node);
             deleteHalf(node, /* mayLackRoom= */ false);
             awaitRoom(node);
+            awaitBallast(node);
 
             node.kill9();
             Path filler = SmallDisk.fill(small.directory());
@@ -179,6 +182,16 @@ class FullDiskIT {
         Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> node.metric("gramme_disk_full") == 0);
     }
 
+    /** The node has released its ballast while it was full, and writes it again in steps. */
+    private static void awaitBallast(TestNode node) {
+        Path ballast = node.data().resolve(Ballast.NAME);
+        AtomicLong previous = new AtomicLong();
+        Awaitility.await("the ballast has grown again")
+                .atMost(Duration.ofMinutes(1))
+                .during(Duration.ofSeconds(1))
+                .until(() -> Files.size(ballast), bytes -> previous.getAndSet(bytes) == bytes && bytes > 4 << 20);
+    }
+
     /** Writes a key that all three nodes own, through a member whose disk has space. */
     private void write(TestCluster cluster) {
         String key = "k" + acknowledged.size();
@@ -188,37 +201,39 @@ class FullDiskIT {
     }
 
     /**
-     * Writes until many writes in a row are refused. A single refusal may be followed by space, when a checkpoint
-     * truncates the log.
+     * Writes until the node stays full. Its first refusals are followed by space, when a checkpoint truncates the log
+     * or a rewrite ends.
      */
     private void fill(TestNode node) {
-        int refused = 0;
-        for (int i = 0; i < MAX_WRITES && refused < ENOUGH_REFUSALS; i++) {
-            String key = "k" + i;
-            HttpResponse<String> response = put(node, key);
-            refused = response.statusCode() == 204 ? 0 : refused + 1;
-            if (response.statusCode() == 204) {
-                acknowledged.add(key);
-            } else if (response.statusCode() == 503) {
-                // The write had already got its dot when the disk was full, so nobody can claim that it was not
-                // written.
-                assertThat(response.body()).contains("urn:gramme:problem:indeterminate");
-                indeterminate.put(
-                        key, response.headers().firstValue("Idempotency-Key").orElseThrow());
-            } else {
-                assertThat(response.statusCode()).as(response.body()).isEqualTo(507);
-                assertThat(response.headers().firstValue("Content-Type")).hasValue("application/problem+json");
-                assertThat(response.body()).contains("urn:gramme:problem:storage-full", "\"hint\":", "Enlarge");
-            }
-        }
-        assertThat(refused)
-                .as("%d values of 512 KiB were accepted", acknowledged.size())
-                .isEqualTo(ENOUGH_REFUSALS);
+        AtomicInteger writes = new AtomicInteger();
+        Awaitility.await("the node stays full")
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(20))
+                .atMost(Duration.ofMinutes(2))
+                .during(Duration.ofSeconds(3))
+                .until(() -> isRefused(node, "k" + writes.getAndIncrement()) && node.metric("gramme_disk_full") == 1);
         assertThat(acknowledged).isNotEmpty();
         // There is only one writer, so each time that the disk fills at most one write is in flight.
         assertThat(indeterminate)
                 .as("%d writes were accepted", acknowledged.size())
                 .hasSizeLessThanOrEqualTo(5);
+    }
+
+    private boolean isRefused(TestNode node, String key) {
+        HttpResponse<String> response = put(node, key);
+        if (response.statusCode() == 204) {
+            acknowledged.add(key);
+        } else if (response.statusCode() == 503) {
+            // The write had already got its dot when the disk was full, so nobody can claim that it was not written.
+            assertThat(response.body()).contains("urn:gramme:problem:indeterminate");
+            indeterminate.put(
+                    key, response.headers().firstValue("Idempotency-Key").orElseThrow());
+        } else {
+            assertThat(response.statusCode()).as(response.body()).isEqualTo(507);
+            assertThat(response.headers().firstValue("Content-Type")).hasValue("application/problem+json");
+            assertThat(response.body()).contains("urn:gramme:problem:storage-full", "\"hint\":", "Enlarge");
+        }
+        return response.statusCode() != 204;
     }
 
     private static HttpResponse<String> put(TestNode node, String key, String... headers) {

@@ -229,10 +229,9 @@ class DoctorIT {
                 DiskSpace space = DiskSpace.of(cluster.node(3).data());
                 long length = Files.size(filler) + space.freeBytes() - space.sizeBytes() * 8 / 100;
                 Shell.run("fallocate", "--length=" + length, filler.toString());
-                assertThat(doctor("admin.key").out()).containsPattern("The disk of n3 is 9\\d% full");
+                assertThat(finding("The disk of n3 is 9\\d% full")).containsOnlyOnce("% full");
+                assertLogged(cluster.node(3), "% full");
             });
-            assertThat(awaitFinding("The disk of n3 is 9\\d% full")).containsOnlyOnce("% full");
-            awaitLog(cluster.node(3), "% full");
         } finally {
             Files.delete(filler);
         }
@@ -472,19 +471,26 @@ class DoctorIT {
     /** Returns the first output that matches, as one line. */
     private static String awaitFinding(String pattern) {
         AtomicReference<String> printed = new AtomicReference<>();
-        soon(() -> {
-            DRILL.ask(cluster.node(1));
-            Program.Run run = doctor("admin.key");
-            printed.set(run.out().replaceAll("\\s+", " "));
-            assertThat(printed.get()).as(run.err()).containsPattern(pattern);
-            assertThat(run.status()).isOne();
-        });
+        soon(() -> printed.set(finding(pattern)));
         return printed.get();
     }
 
+    private static String finding(String pattern) throws IOException, InterruptedException {
+        DRILL.ask(cluster.node(1));
+        Program.Run run = doctor("admin.key");
+        String printed = run.out().replaceAll("\\s+", " ");
+        assertThat(printed).as(run.err()).containsPattern(pattern);
+        assertThat(run.status()).isOne();
+        return printed;
+    }
+
     private static void awaitLog(TestNode node, String text) {
-        soon(() -> assertThat(node.log().lines().filter(line -> line.startsWith("{") && line.endsWith("}")))
-                .anyMatch(line -> Values.json(line).path("message").asText().contains(text)));
+        soon(() -> assertLogged(node, text));
+    }
+
+    private static void assertLogged(TestNode node, String text) {
+        assertThat(node.log().lines().filter(line -> line.startsWith("{") && line.endsWith("}")))
+                .anyMatch(line -> Values.json(line).path("message").asText().contains(text));
     }
 
     private static void soon(ThrowingRunnable assertion) {
