@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.EventContext;
@@ -55,6 +56,9 @@ public interface Proposer {
 
     /** Returns the refusal for a key of this partition when too many of its owners are down. */
     PutOutcome.Failed noMajority(int partition, EventContext event);
+
+    /** Whether {@code node} says with this detail of an outcome that it does not own the key in its ring. */
+    boolean isRefusalOfNonOwner(String detail, NodeId node);
 
     /** Slows down the writes to a bucket because the node that publishes its change history has fallen behind. */
     void pace(ShardMessage.Pace pace, EventContext event, CoordinatorContext context);

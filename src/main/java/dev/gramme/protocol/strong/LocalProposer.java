@@ -329,6 +329,12 @@ public final class LocalProposer implements Proposer {
                 Majority.of(view, partition).incomplete(owner -> view.mayAnswer(owner) ? null : "can't be reached"));
     }
 
+    /** The reply has no code for this reason, so its wording must stay that of released versions. */
+    @Override
+    public boolean isRefusalOfNonOwner(String detail, NodeId node) {
+        return detail.equals(abstention(ReplicaStatus.NOT_OWNER, node).detail());
+    }
+
     /** Refuses a command because this node can't vote on it. */
     static PutOutcome.Failed abstention(ReplicaStatus status, NodeId self) {
         return new PutOutcome.Failed(

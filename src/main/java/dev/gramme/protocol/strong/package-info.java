@@ -102,6 +102,8 @@
  * old ones. Half of the old owners include one of every majority, so the other half may be removed by force.
  *
  * <p>An owner that leaves remains the proposer until the change is locked, so a withdrawn change causes no rivalry.
+ * If no owner stays, the key may lack a proposer while the members end the change one after the other. The node that
+ * forwards a command then retries it for a short time.
  *
  * <p>A new owner votes before it has the partition, because the old majority knows what it lacks. If its partition is
  * incomplete, its vote counts only until the asking node reads from the new owners: from then on other nodes may ask

@@ -34,8 +34,11 @@ final class ForwardCandidates {
     /** Candidates that were sent the put, and this node if it has tried to coordinate it. */
     private final List<NodeId> tried = new ArrayList<>(2);
 
-    /** Candidates that have handed the put back, or failed with its outline. Only these may be tried a second time. */
+    /** Candidates that may be tried again: they handed the put back, failed with its outline, or used another ring. */
     private final List<NodeId> declined = new ArrayList<>(0);
+
+    /** Candidates that have refused a strong command as non-owners, and will get it again after a pause. */
+    private final List<NodeId> inOtherRing = new ArrayList<>(0);
 
     /** When the command began at this node, from which its age counts for {@link #freshUntilNanos}. */
     private final long beganNanos;
@@ -100,6 +103,22 @@ final class ForwardCandidates {
     void declined(NodeId node) {
         tried.remove(node);
         declined.add(node);
+    }
+
+    /** Notes why a candidate has not carried the put out. */
+    void failed(NodeId node, String detail) {
+        if (request.isStrong() && context.proposer().isRefusalOfNonOwner(detail, node)) {
+            inOtherRing.add(node);
+        }
+    }
+
+    boolean isAnyInOtherRing() {
+        return !triesNoMore && !inOtherRing.isEmpty();
+    }
+
+    void readmitThoseInOtherRing() {
+        inOtherRing.forEach(this::declined);
+        inOtherRing.clear();
     }
 
     /** A candidate has given a refusal that no other may work around. The silent ones are still waited for. */

@@ -4,6 +4,7 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
@@ -47,6 +48,8 @@ public final class ForwardedCommand extends Operation {
         OFFERED,
         /** The next candidate is tried at {@code retryNanos}. */
         WAITING,
+        /** A ring change may be ending, so the candidates are reviewed at {@code retryNanos}: see {@link RingWait}. */
+        AWAITING_RING,
         /** Only an answer, a new view or the deadline can lead on. */
         NO_CANDIDATE_LEFT,
         /** The outcome is held back while a duplicate may still be taken. */
@@ -68,6 +71,7 @@ public final class ForwardedCommand extends Operation {
     private long retryNanos;
     private boolean isHedged;
     private @Nullable Decision decision;
+    private @Nullable RingWait ringWait;
     /** The client's answer if every candidate refuses or can't be reached. */
     private PutOutcome.Failed refusal;
     /** Set if a candidate may have written the put. It then takes precedence over any refusal. */
@@ -166,7 +170,7 @@ public final class ForwardedCommand extends Operation {
 
     /**
      * Gives the put to the first candidate that has not had it and has room for another message. If there is none,
-     * answers the client, unless a silent candidate may still reply.
+     * answers the client, unless a silent candidate may still reply, or the end of a ring change may bring another.
      */
     private void tryNext(List<NodeId> nodes, EventContext event) {
         phase = Phase.NO_CANDIDATE_LEFT;
@@ -184,12 +188,36 @@ public final class ForwardedCommand extends Operation {
             }
         }
 
+        if (awaitsRing(event)) {
+            return;
+        }
         if (candidates.silent().isEmpty()) {
             answer(indeterminate == null ? refusal : indeterminate, event);
         } else if (candidates.silentNodes().noneMatch(event.cluster().view()::mayAnswer)) {
             answerIndeterminate(
                     "no answer from " + candidates.silentNodes().toList() + ", which can no longer be reached", event);
         }
+    }
+
+    /** Pauses a strong command if a candidate or this node may be about to end a ring change. Returns true if so. */
+    private boolean awaitsRing(EventContext event) {
+        ClusterView view = event.cluster().view();
+        boolean mayLagHere = request.isStrong()
+                && view.topology().mayHaveMoved(partition)
+                && refusal.failure() == Failure.UNAVAILABLE
+                && candidates.silentNodes().noneMatch(view::mayAnswer);
+        if (!mayLagHere && !candidates.isAnyInOtherRing()) {
+            return false;
+        }
+        if (ringWait == null) {
+            ringWait = new RingWait(request.deadlineNanos(), event, context);
+        }
+        if (ringWait.isOver(event)) {
+            return false;
+        }
+        phase = Phase.AWAITING_RING;
+        retryNanos = ringWait.nextRetryNanos(event);
+        return true;
     }
 
     /** Returns whether a new operation at this node has taken over, and will answer the client. */
@@ -293,6 +321,7 @@ public final class ForwardedCommand extends Operation {
             case PutOutcome.Indeterminate unknown -> {
                 indeterminate = unknown;
                 candidates.mayHaveActed();
+                candidates.failed(attempt.node, unknown.detail());
                 failedOrLackedDocumentAt(attempt, event);
             }
             // The proposer has refused because of the command itself, as when its condition does not hold. Any other
@@ -301,6 +330,7 @@ public final class ForwardedCommand extends Operation {
             when request.isStrong() && failed.failure().isSameEverywhere() -> decide(failed, attempt, event);
             case PutOutcome.Failed failed -> {
                 refused(attributed(failed, attempt.node));
+                candidates.failed(attempt.node, failed.detail());
                 if (failed.failure() == Failure.UNAVAILABLE) {
                     failedOrLackedDocumentAt(attempt, event);
                 } else {
@@ -436,6 +466,10 @@ public final class ForwardedCommand extends Operation {
     /** The candidate has refused, is unreachable, or does not know the outcome. Tries the next, if there is time. */
     private void failedAt(ForwardAttempt attempt, EventContext event) {
         stopWaitingFor(attempt);
+        tryNextInTime(event);
+    }
+
+    private void tryNextInTime(EventContext event) {
         if (event.nanos() < request.deadlineNanos()) {
             tryNext(event);
         } else if (candidates.silent().isEmpty()) {
@@ -462,6 +496,10 @@ public final class ForwardedCommand extends Operation {
             Decision decided = Objects.requireNonNull(decision);
             candidates.remind(decided.winner, event);
             answer(decided.outcome, event);
+        } else if (phase == Phase.AWAITING_RING) {
+            phase = Phase.NO_CANDIDATE_LEFT;
+            candidates.readmitThoseInOtherRing();
+            tryNextInTime(event);
         } else if (event.nanos() >= request.deadlineNanos()) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
             answerIndeterminate("no answer from " + candidates.silentNodes().toList() + " before the deadline", event);
@@ -521,7 +559,7 @@ public final class ForwardedCommand extends Operation {
     public long wakeNanos() {
         return switch (phase) {
             case OFFERED -> Math.min(Math.min(hedgeNanos, retryNanos), request.deadlineNanos());
-            case WAITING -> Math.min(retryNanos, request.deadlineNanos());
+            case WAITING, AWAITING_RING -> Math.min(retryNanos, request.deadlineNanos());
             case NO_CANDIDATE_LEFT -> request.deadlineNanos();
             case DECIDED -> releaseNanos();
             case ENDED -> NEVER;
