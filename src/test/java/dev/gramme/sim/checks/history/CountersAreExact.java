@@ -13,13 +13,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that each read of a document counts each increment exactly once: {@code count} is the sum of what the changes
  * have added whose names are there too. All operations of one change take effect together, and so a read that has only
  * the name or only the increment is also wrong.
  *
- * <p>A read is skipped if it shows a put that may have rewritten the count ({@link Rewrites}).
+ * <p>A read is skipped if it shows a put that may have rewritten the count ({@link Rewrites}). If the put can't be
+ * settled any longer, the value that it has set may outlast its name, because a delete may remove only the name.
  *
  * <p>The count may be off by the amounts of {@link RepeatedChanges}. It may also keep an increment whose removal was
  * forgotten before the increment arrived, or all that an uninformed delete had read, if that sum was forgotten before
@@ -34,9 +36,7 @@ public final class CountersAreExact implements Checker {
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
         for (Documents.Shown shown : history.documents().shown()) {
-            Excuse rewritten = Rewrites.in(shown.read(), history)
-                    .excuse(put -> shown.content().items().contains(put.write().name()));
-            if (!history.tally().judges(getClass(), rewritten)) {
+            if (!history.tally().judges(getClass(), excuseForRewriting(shown, history))) {
                 continue;
             }
             long expected = shown.content().changes().stream()
@@ -50,6 +50,15 @@ public final class CountersAreExact implements Checker {
             }
         }
         return found;
+    }
+
+    private static @Nullable Excuse excuseForRewriting(Documents.Shown shown, History history) {
+        Rewrites rewrites = Rewrites.in(shown.read(), history);
+        Excuse byName = rewrites.excuse(
+                put -> shown.content().items().contains(put.write().name()));
+        return byName != null
+                ? byName
+                : rewrites.lasting().excuse(put -> history.storedDocuments().hasSetCount(put, shown.read()));
     }
 
     private boolean isExcused(long error, Documents.Shown shown, History history) {
