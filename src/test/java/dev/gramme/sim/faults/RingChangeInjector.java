@@ -5,12 +5,14 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.message.cluster.StagedChange;
+import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
@@ -178,12 +180,46 @@ public final class RingChangeInjector {
         if (cluster.sites().areApart() && cluster.sites().near(leaver, members).size() <= 2) {
             return;
         }
+        leave(leaver, /* staysUp= */ dice.chance(0.3), contacts);
+    }
+
+    void leave(NodeId leaver, boolean staysUp, Predicate<NodeId> contacts) {
         leaving.add(leaver);
         run(List.of(Operator.stage(StagedChange.Kind.LEAVE, leaver)), contacts, () -> !isMember(leaver));
-        boolean staysUp = dice.chance(0.3);
         if (!staysUp) {
             destroyWhenEmpty(cluster.node(leaver));
         }
+        if (cluster.pool().founding().isOfLoneFounder()
+                && cluster.pool().founding().lists(leaver)) {
+            destroyIfSeparate(cluster.node(leaver));
+        }
+    }
+
+    /**
+     * A founder that has left the ring and lost its disk founds a new cluster. No ring lists it, so the two clusters
+     * rightly refuse each other. They run side by side until the faults are healed, and then the operator ends the new
+     * one.
+     */
+    private void destroyIfSeparate(SimNode founder) {
+        timeline.after(Timeline.SECOND, () -> {
+            if (healed.getAsBoolean() && isSeparate(founder)) {
+                cluster.history().tally().excused(ClusterConverges.class, Excuse.FORMER_MEMBER_FOUNDED_AGAIN);
+                // Writes that only this node has went to the new cluster, and end with it.
+                cluster.history().losses().record(founder.id(), Losses.Kind.SILENT, timeline.nowNanos());
+                cluster.pool().destroy(founder);
+            } else if (!cluster.pool().isDestroyed(founder.id())) {
+                destroyIfSeparate(founder);
+            }
+        });
+    }
+
+    private boolean isSeparate(SimNode founder) {
+        NodeProcess process = founder.process();
+        return process != null
+                && process.topology().latest().isOfLoneFounder()
+                && cluster.history().losses().hasHad(founder.id(), Losses.Kind.WIPED_DISK, /* sinceNanos= */ 0)
+                && !cluster.rings().settled().lists(founder.id())
+                && !isStillNeeded(founder.id());
     }
 
     /** Destroys a node that has left the ring as soon as it holds no data, as the manual tells operators to do. */

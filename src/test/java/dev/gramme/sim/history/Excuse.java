@@ -13,6 +13,8 @@ public enum Excuse {
     COPIES_LOST,
     /** A wiped founder founded its cluster again, and purged tombstones without the nodes that had the last copies. */
     FOUNDER_PURGED_ALONE,
+    /** A wiped founder founded a new cluster, which stays separate because the founder has left the old one's ring. */
+    FORMER_MEMBER_FOUNDED_AGAIN,
     /** With {@code --durability interval}, a power failure lost the write before its fsync. */
     NOT_YET_SYNCED,
     /** The first attempt was forgotten with its disks or its purged tombstone. */
