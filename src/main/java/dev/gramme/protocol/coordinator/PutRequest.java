@@ -60,6 +60,13 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
                 new ReplyTarget.All(targets), new SharedChange(commands), first.partition, first.needed, earliestNanos);
     }
 
+    /** Returns null unless this is a single put or delete. */
+    public @Nullable CommandRequest asCommand() {
+        return write instanceof PutCommand put
+                ? new CommandRequest(replyTarget, put, partition, needed, deadlineNanos)
+                : null;
+    }
+
     /** Whether this is a change of a document without a read before it: see {@link SharedVersions}. */
     public boolean isShareable() {
         return write instanceof SharedChange

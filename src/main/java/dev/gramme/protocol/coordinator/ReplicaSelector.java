@@ -8,6 +8,7 @@ import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -87,11 +88,13 @@ public final class ReplicaSelector {
     /**
      * This node has heard of a purge fence above its own, as after a restore of its disk, and fallbacks that have
      * promised that fence refuse its versions. It may not catch up before the next purge round, which needs every
-     * member. So while an owner is down, it lets others coordinate, and stores their versions.
+     * member. So while an owner is down, it lets others coordinate, and stores their versions. For a fallback the
+     * promise counts, because a version that it merges with its hints carries that fence.
      */
     private static void moveBackIfFenceLags(List<NodeId> nodes, int partition, ClusterState cluster, NodeId self) {
         PurgeFences fences = cluster.purgeFences();
-        if (fences.fence(partition).isOlderThan(fences.forwardingFence(partition))
+        PurgeFence own = cluster.owns(self, partition) ? fences.fence(partition) : fences.promisedFence(partition);
+        if (own.isOlderThan(fences.forwardingFence(partition))
                 && !cluster.forWrites(partition).missing().isEmpty()) {
             nodes.sort(Comparator.comparing((NodeId node) -> !cluster.view().isWritable(node))
                     .thenComparing(self::equals));

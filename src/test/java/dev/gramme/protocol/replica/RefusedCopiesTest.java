@@ -55,13 +55,23 @@ class RefusedCopiesTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LATER_PURGE")
     void a_put_that_needs_the_fallback_is_indeterminate(Obstacle obstacle) {
         nodes.down(owner);
         obstruct(fallback, obstacle);
         nodes.doubled = true;
 
         assertThat(put(false)).isInstanceOf(PutOutcome.Indeterminate.class);
+    }
+
+    @Test
+    void a_put_that_the_fallback_calls_outdated_succeeds_only_with_another_coordinator() {
+        nodes.down(owner);
+        obstruct(fallback, Obstacle.LATER_PURGE);
+        nodes.doubled = true;
+
+        assertThat(((PutOutcome.Written) put(false)).coordinator()).isEqualTo(fallback);
+        assertThat(nodes.hints(owner)).isPositive();
     }
 
     @ParameterizedTest

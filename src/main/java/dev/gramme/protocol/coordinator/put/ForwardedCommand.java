@@ -129,10 +129,11 @@ public final class ForwardedCommand extends Operation {
     }
 
     /**
-     * This node has failed to decide a command for a strong key. If there is time, the command goes to the other
-     * owners, and never returns here. If a peer has forwarded it, that peer gets the outcome and tries them itself.
+     * This node has failed to decide a command for a strong key, or its version of a plain put was refused as outdated.
+     * If there is time, the command goes to the other candidates, and never returns here. If a peer has forwarded it,
+     * that peer gets the outcome and tries them itself.
      *
-     * @param outcome a failure, or an unknown outcome if the command may have been proposed
+     * @param outcome a failure, or an unknown outcome if the command may have been proposed or written
      * @param beganNanos when the command began here
      */
     public static void failedHere(
@@ -147,7 +148,10 @@ public final class ForwardedCommand extends Operation {
         }
         PutOutcome.Failed refusal = outcome instanceof PutOutcome.Failed failed ? failed : UNREACHABLE;
         ForwardedCommand put = new ForwardedCommand(request, refusal, beganNanos, event, context);
-        put.indeterminate = outcome instanceof PutOutcome.Indeterminate unknown ? unknown : null;
+        if (outcome instanceof PutOutcome.Indeterminate unknown) {
+            put.indeterminate = unknown;
+            put.candidates.mayHaveActed();
+        }
         put.candidates.triedHere();
         put.begin(ReplicaSelector.coordinators(request, event, context), event);
     }

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.PutRequest;
@@ -40,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The operation outlives its answer: it ends at the deadline, or as soon as each owner has the version or some node
- * keeps a hint for it.
+ * keeps a hint for it. If the put lacks its quorum because nodes refuse this node's purge fence, a
+ * {@link ForwardedCommand} tries other coordinators before the client is answered.
  *
  * <p>An attempt is {@code PLANNED} until it is sent, and then {@code WAITING}. It ends as {@code STORED}, as
  * {@code REFUSED}, or as {@code FORMER_OWNER} if a ring change has made its replica unnecessary. In two further states
@@ -73,6 +75,12 @@ public final class PutOperation extends Operation implements WriteWaiter {
     /** How this node's write of the new version has ended; null until then. */
     private @Nullable ReplicaStatus ownStatus;
 
+    /** The put as another node would get it; null for a renewal, shared changes, and the records of a batch. */
+    private final @Nullable CommandRequest forwardable;
+
+    /** Whether a node has refused the state because it has promised or purged under a higher fence. */
+    private boolean isOutdated;
+
     private boolean isAnswered;
     private boolean isPastDeadline;
 
@@ -95,6 +103,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
                 request.isStrict() ? event.cluster().view().topology().latest().version() : 0;
         this.sender = new VersionSender(this, request.key(), version, strictRing, context);
         this.decision = new PutDecision(plan, version, self);
+        this.forwardable = context.bundleSizes().mayBeInBatch(request.key()) ? null : request.asCommand();
     }
 
     /**
@@ -232,6 +241,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
                 sender.sendWhole(attempt, event);
             } else {
                 sender.settle(attempt, resultOf(reply, attempt, event), event);
+                isOutdated |= reply instanceof Message.Outdated && attempt.state == State.REFUSED;
             }
         }
         step(event);
@@ -345,10 +355,14 @@ public final class PutOperation extends Operation implements WriteWaiter {
     }
 
     private void answerIfDecided(EventContext event) {
-        PutOutcome outcome =
-                isAnswered ? null : decision.outcome(event.cluster().view());
-        if (outcome != null) {
+        if (isAnswered) {
+            return;
+        }
+        if (decision.outcome(event.cluster().view()) instanceof PutOutcome outcome) {
             answer(outcome, event);
+        } else if (isOutdated && forwardable != null && plan.tooFewNodes() != null) {
+            // Only late nodes could still complete the quorum. Another coordinator does not need them.
+            answer(decision.indeterminate(), event);
         }
     }
 
@@ -357,7 +371,13 @@ public final class PutOperation extends Operation implements WriteWaiter {
             event.out().count(MetricEvent.PUT_INDETERMINATE);
         }
         isAnswered = true;
-        request.answer(ReturnedDocument.addTo(outcome, request.write(), version.state()), event);
+        if (outcome instanceof PutOutcome.Indeterminate && isOutdated && forwardable != null) {
+            // The state includes what this node held, so it can't be sent under a higher fence. The command can, and
+            // this node stores the version that another coordinator makes of it.
+            ForwardedCommand.failedHere(forwardable, outcome, event.nanos(), event, context);
+        } else {
+            request.answer(ReturnedDocument.addTo(outcome, request.write(), version.state()), event);
+        }
         // Start the changes of the same document that have queued up behind this put.
         context.sharedVersions().beginWaiting(request, event, context);
     }
