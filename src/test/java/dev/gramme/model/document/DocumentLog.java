@@ -7,8 +7,10 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The recent and forgotten changes of one version of a document, for the simulator's checkers.
@@ -32,17 +34,17 @@ public record DocumentLog(
                 document.changes().uninformed());
     }
 
-    /** Returns the changes that have set a field to a value that is still there once the siblings are merged. */
-    public static CausalContext settersOf(String pointer, VersionSet state) {
+    /** Returns the JSON of the values that a field has once the siblings are merged, by the change that set each. */
+    public static Map<Dot, String> valuesAt(String pointer, VersionSet state) {
         ResentChanges resent = ResentChanges.of(state);
         Document merged = Document.EMPTY;
         for (Version sibling : state.siblings()) {
             merged = merged.merge(DocumentState.documentOf(sibling), resent);
         }
-        return CausalContext.EMPTY.withDots(ByPath.ofParts(merged.parts()).at(Leaf.path(pointer)).stream()
+        return ByPath.ofParts(merged.parts()).at(Leaf.path(pointer)).stream()
                 .filter(Part::isLive)
-                .map(part -> part.written().dot())
-                .toList());
+                .collect(Collectors.toMap(
+                        part -> part.written().dot(), part -> part.leaf().text()));
     }
 
     /** Selects the increments that a version counts in numbers whose sum in this context it has forgotten. */

@@ -164,6 +164,15 @@ class LateSettlementTest {
         assertHealsTo("{'n':111,'z':0}");
     }
 
+    @Test
+    void increments_whose_sum_is_forgotten_outlast_the_removal_of_the_rewritten_number() {
+        writer.put(json("{'e':2,'n':11}"), read(false));
+        writer.delete(writer.context());
+        source.patch(json("{'increment':{'/n':100}}"));
+        forgetAt(source);
+        assertHealsTo("{'n':111,'z':0}");
+    }
+
     @ParameterizedTest
     @CsvSource({"true,110", "false,100"})
     void a_recent_delete_keeps_the_increments_only_if_their_sum_is_forgotten(boolean isForgotten, int count) {

@@ -168,23 +168,23 @@ public final class Forgetting {
     }
 
     /**
-     * Returns what these increments add up to in each version that had forgotten the sum that a delete's client had
-     * read, before the delete arrived. It leaves out increments that the version no longer counts, and those that a
-     * node had when it applied the delete.
+     * Returns what these increments add up to in each version that had forgotten the sum that the client of a put or
+     * delete had read, before that write arrived. It leaves out increments that the version no longer counts, and those
+     * that a node had when it applied the write.
      */
-    public LongStream sumsForgottenBefore(DocumentChange delete, List<DocumentChange> increments, long untilNanos) {
-        Key key = delete.write().key();
+    public LongStream sumsForgottenBefore(DocumentChange write, List<DocumentChange> increments, long untilNanos) {
+        Key key = write.write().key();
         KeyMemory memory = memoryOf(key);
-        List<Copy> deletes = copiesOf(key, delete.write().name()).stream()
+        List<Copy> writes = copiesOf(key, write.write().name()).stream()
                 .filter(copy -> copy.birth().atNanos() <= untilNanos)
                 .toList();
-        if (deletes.isEmpty()) {
+        if (writes.isEmpty()) {
             return LongStream.empty();
         }
         Map<Dot, DocumentChange> byDot = new HashMap<>();
         for (DocumentChange increment : increments) {
             for (Copy copy : copiesOf(key, increment.write().name())) {
-                if (deletes.stream()
+                if (writes.stream()
                         .noneMatch(each -> each.birth()
                                 .received()
                                 .covers(copy.birth().version().dot()))) {
@@ -194,12 +194,12 @@ public final class Forgetting {
         }
         return memory.births().stream()
                 .filter(birth -> birth.atNanos() <= untilNanos)
-                .filter(birth -> deletes.stream()
+                .filter(birth -> writes.stream()
                         .map(Copy::dot)
                         .noneMatch(memory.logOf(birth).context()::covers))
                 .mapToLong(birth -> {
                     Predicate<Dot> isKept = DocumentLog.incrementsOfForgottenSums(
-                            birth.version(), delete.write().seen().context());
+                            birth.version(), write.write().seen().context());
                     return byDot.keySet().stream()
                             .filter(isKept)
                             .map(byDot::get)

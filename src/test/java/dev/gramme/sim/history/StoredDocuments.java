@@ -14,8 +14,11 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.DocumentChange.Kind;
 import dev.gramme.sim.history.KeyMemory.Birth;
 import dev.gramme.sim.history.KeyMemory.Copy;
+import java.math.BigDecimal;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -84,11 +87,20 @@ public final class StoredDocuments {
         return copiesOf(change, untilNanos).size() > 1;
     }
 
-    /** Returns whether the read has a value of {@code count} that this put has set, as if its client had edited it. */
-    public boolean hasSetCount(DocumentChange put, Read read) {
-        return replacesOwnRead(put)
-                && read.outcome() instanceof GetOutcome.Read answer
-                && hasAny(DocumentLog.settersOf("/count", answer.replicaState()), copiesOf(put, read.answeredNanos()));
+    /** Returns the puts whose value of {@code count} the read still has, each with that value. */
+    public Map<DocumentChange, Long> countsSetIn(Read read) {
+        Map<DocumentChange, Long> counts = new LinkedHashMap<>();
+        if (read.outcome() instanceof GetOutcome.Read answer) {
+            Map<Dot, String> values = DocumentLog.valuesAt("/count", answer.replicaState());
+            for (DocumentChange put : documents.changesOf(read.key())) {
+                for (Copy copy : copiesOf(put, read.answeredNanos())) {
+                    if (replacesOwnRead(put) && values.get(copy.dot()) instanceof String number) {
+                        counts.put(put, new BigDecimal(number).longValueExact());
+                    }
+                }
+            }
+        }
+        return counts;
     }
 
     /**

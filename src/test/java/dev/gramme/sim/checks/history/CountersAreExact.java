@@ -11,37 +11,37 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that each read of a document counts each increment exactly once: {@code count} is the sum of what the changes
  * have added whose names are there too. All operations of one change take effect together, and so a read that has only
  * the name or only the increment is also wrong.
  *
- * <p>A read is skipped if it shows a put that may have rewritten the count ({@link Rewrites}). If the put can't be
- * settled any longer, the value that it has set may outlast its name, because a delete may remove only the name.
+ * <p>A read is skipped if it has the name of a put that may have rewritten the count ({@link Rewrites}). Any other
+ * count may be off only by these amounts, which all require that the document has forgotten some of its history:
  *
- * <p>The count may be off by the amounts of {@link RepeatedChanges}. It may also keep an increment whose removal was
- * forgotten before the increment arrived, or all that an uninformed delete had read, if that sum was forgotten before
- * the delete arrived.
- *
- * <p>One of the {@link RepeatedChanges} may also count differently for a put's node than for its client. The put then
- * seems to have edited the count, and sets it. Concurrent removals miss that value, so the count may be off by any
- * amount while the value is there. Nothing else is excused.
+ * <ul>
+ *   <li>The amounts of {@link RepeatedChanges}.
+ *   <li>The increments that an uninformed put or delete had read, if the write was forgotten before they arrived, or
+ *       their sum before the write arrived. They still count, whatever has become of the write since.
+ *   <li>The number that a put has set although its client had not edited it, in place of the increments that the client
+ *       had read. A concurrent removal takes their names, and perhaps the put's own, but misses that number.
+ * </ul>
  */
 public final class CountersAreExact implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
         for (Documents.Shown shown : history.documents().shown()) {
-            if (!history.tally().judges(getClass(), excuseForRewriting(shown, history))) {
+            Excuse rewritten = Rewrites.in(shown.read(), history)
+                    .excuse(put -> shown.content().items().contains(put.write().name()));
+            if (!history.tally().judges(getClass(), rewritten)) {
                 continue;
             }
-            long expected = shown.content().changes().stream()
-                    .mapToLong(number -> history.documents().change(number).amount())
-                    .sum();
+            long expected = sumOf(shown.content().changes(), history);
             if (shown.content().count() != expected
                     && !isExcused(shown.content().count() - expected, shown, history)) {
                 found.add(shown.read().describe() + " has the count "
@@ -52,55 +52,68 @@ public final class CountersAreExact implements Checker {
         return found;
     }
 
-    private static @Nullable Excuse excuseForRewriting(Documents.Shown shown, History history) {
-        Rewrites rewrites = Rewrites.in(shown.read(), history);
-        Excuse byName = rewrites.excuse(
-                put -> shown.content().items().contains(put.write().name()));
-        return byName != null
-                ? byName
-                : rewrites.lasting().excuse(put -> history.storedDocuments().hasSetCount(put, shown.read()));
+    private boolean isExcused(long error, Documents.Shown shown, History history) {
+        Read read = shown.read();
+        Set<Long> errors = excusedErrors(read, history);
+        BitSet named = shown.content().changes();
+        if (isExplained(error, errors, named, read, history)) {
+            return true;
+        }
+        // Of concurrent numbers only one is shown, but each has replaced the increments that its client had read.
+        Map<DocumentChange, Long> numbers = history.storedDocuments().countsSetIn(read);
+        BitSet added = (BitSet) named.clone();
+        numbers.keySet().forEach(put -> added.andNot(put.write().seen().writes()));
+        long replaced = sumOf(named, history) - sumOf(added, history);
+        return numbers.entrySet().stream()
+                .anyMatch(set -> isExplained(error + replaced - set.getValue(), errors, added, read, history)
+                        && maySetCount(set.getKey(), read, history));
     }
 
-    private boolean isExcused(long error, Documents.Shown shown, History history) {
-        Set<Long> errors = excusedErrors(shown.read(), history);
+    /**
+     * Returns whether the put may have taken the count for edited. Either it can't be settled any longer, or one of the
+     * {@link RepeatedChanges} has counted differently for its node than for its client.
+     */
+    private boolean maySetCount(DocumentChange put, Read read, History history) {
+        if (Rewrites.in(read, history).lasting().excuse(put::equals) instanceof Excuse unsettled) {
+            history.tally().excused(getClass(), unsettled);
+            return true;
+        }
+        return history.documents().changesOf(read.key()).stream()
+                .filter(change -> change.amount() > 0 && put.hasSeen(change))
+                .anyMatch(change -> RepeatedChanges.excuses(getClass(), change, read, history));
+    }
+
+    /**
+     * Returns whether the error is one of {@code errors}, alone or together with a forgotten sum.
+     *
+     * @param counted the changes whose increments are expected anyway, and so must not count again
+     */
+    private boolean isExplained(long error, Set<Long> errors, BitSet counted, Read read, History history) {
         if (errors.contains(error)) {
             return true;
         }
-        boolean isSumKept = history.documents().changesOf(shown.read().key()).stream()
-                .filter(change -> change.kind() == DocumentChange.Kind.DELETE)
-                .filter(delete -> history.storedDocuments()
-                        .isUninformed(delete, shown.read().answeredNanos()))
-                .flatMapToLong(delete -> forgottenSums(delete, shown, history))
+        boolean isSumKept = history.documents().changesOf(read.key()).stream()
+                .filter(write -> history.storedDocuments().isUninformed(write, read.answeredNanos()))
+                .flatMapToLong(write -> forgottenSums(write, counted, read, history))
                 .anyMatch(sum -> errors.contains(error - sum));
         if (isSumKept) {
             history.tally().excused(getClass(), Excuse.MEMORY_EXCEEDED);
         }
-        return isSumKept || isSetByMisledPut(shown, history);
+        return isSumKept;
     }
 
-    private boolean isSetByMisledPut(Documents.Shown shown, History history) {
-        Read read = shown.read();
-        List<DocumentChange> all = history.documents().changesOf(read.key());
-        return all.stream()
-                .filter(put -> shown.content().items().contains(put.write().name())
-                        && history.storedDocuments().hasSetCount(put, read))
-                .flatMap(put -> all.stream().filter(put::hasSeen))
-                .anyMatch(change -> change.amount() > 0 && RepeatedChanges.excuses(getClass(), change, read, history));
-    }
-
-    /** Takes only the increments whose names are gone, so that none may count twice. */
-    private static LongStream forgottenSums(DocumentChange delete, Documents.Shown shown, History history) {
-        BitSet named = shown.content().changes();
-        List<DocumentChange> removed = history
-                .documents()
-                .changesOf(shown.read().key())
-                .stream()
-                .filter(change -> change.amount() > 0 && delete.hasSeen(change))
-                .filter(change -> !named.get(change.write().number()))
+    private static LongStream forgottenSums(DocumentChange write, BitSet counted, Read read, History history) {
+        List<DocumentChange> replaced = history.documents().changesOf(read.key()).stream()
+                .filter(change -> change.amount() > 0 && write.hasSeen(change))
+                .filter(change -> !counted.get(change.write().number()))
                 .toList();
-        return history.ledger()
-                .forgetting()
-                .sumsForgottenBefore(delete, removed, shown.read().answeredNanos());
+        return history.ledger().forgetting().sumsForgottenBefore(write, replaced, read.answeredNanos());
+    }
+
+    private static long sumOf(BitSet changes, History history) {
+        return changes.stream()
+                .mapToLong(number -> history.documents().change(number).amount())
+                .sum();
     }
 
     private Set<Long> excusedErrors(Read read, History history) {
