@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.RetryWindow;
+import dev.gramme.model.version.Version;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
@@ -171,6 +173,37 @@ class LateSettlementTest {
         source.patch(json("{'increment':{'/n':100}}"));
         forgetAt(source);
         assertHealsTo("{'n':111,'z':0}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"9,true,111", "9,false,100", "8,true,100"})
+    void removed_increments_count_again_only_with_many_actors_and_a_forgotten_sum(
+            int actors, boolean isForgotten, int count) {
+        read(false);
+        writer.receive(source);
+        for (int i = 1; i < actors; i++) {
+            TestReplica other = new TestReplica(10 + i, time);
+            other.patch(json("{'increment':{'/n':1000}}"));
+            writer.receive(other);
+        }
+        List<Version> versions = new ArrayList<>(writer.state.siblings());
+        writer.delete(writer.context());
+        forgetAt(writer);
+        forgetAt(writer);
+        source.patch(json("{'increment':{'/n':100}}"));
+        if (isForgotten) {
+            source.patch(json("{'set':{'/z':0}}"));
+            forgetAt(source);
+        }
+        versions.addAll(writer.state.siblings());
+        versions.addAll(source.state.siblings());
+        assertHealsTo("{'n':" + count + ",'z':0}");
+
+        versions.addAll(source.state.siblings());
+        Predicate<Dot> isExcused = DocumentLog.revivedIncrements(source.state, versions);
+        assertThat(isExcused.test(new Dot(2, 3))).isEqualTo(count > 100);
+        assertThat(isExcused.test(new Dot(2, 4))).isFalse();
+        assertThat(isExcused.test(new Dot(11, 1))).isFalse();
     }
 
     @ParameterizedTest

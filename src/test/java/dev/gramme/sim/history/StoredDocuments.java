@@ -15,11 +15,13 @@ import dev.gramme.sim.history.DocumentChange.Kind;
 import dev.gramme.sim.history.KeyMemory.Birth;
 import dev.gramme.sim.history.KeyMemory.Copy;
 import java.math.BigDecimal;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +103,25 @@ public final class StoredDocuments {
             }
         }
         return counts;
+    }
+
+    /** Returns the numbers of the changes that have made the read's {@link DocumentLog#revivedIncrements}. */
+    public BitSet revivedIn(Read read) {
+        BitSet revived = new BitSet();
+        if (read.outcome() instanceof GetOutcome.Read answer) {
+            List<Version> versions = forgetting.memoryOf(read.key()).births().stream()
+                    .filter(birth -> birth.atNanos() <= read.answeredNanos())
+                    .map(Birth::version)
+                    .toList();
+            Predicate<Dot> isRevived = DocumentLog.revivedIncrements(answer.replicaState(), versions);
+            documents.changesOf(read.key()).stream()
+                    .filter(change -> change.amount() > 0)
+                    .filter(change -> copiesOf(change, read.answeredNanos()).stream()
+                            .map(Copy::dot)
+                            .anyMatch(isRevived))
+                    .forEach(change -> revived.set(change.write().number()));
+        }
+        return revived;
     }
 
     /**

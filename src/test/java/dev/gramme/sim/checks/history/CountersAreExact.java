@@ -27,6 +27,8 @@ import java.util.stream.LongStream;
  *   <li>The amounts of {@link RepeatedChanges}.
  *   <li>The increments that an uninformed put or delete had read, if the write was forgotten before they arrived, or
  *       their sum before the write arrived. They still count, whatever has become of the write since.
+ *   <li>The removed increments whose tally one side has dropped, because the count had more than eight actors, while
+ *       the other side went on counting and forgot their sum.
  *   <li>The number that a put has set although its client had not edited it, in place of the increments that the client
  *       had read. A concurrent removal takes their names, and perhaps the put's own, but misses that number.
  * </ul>
@@ -84,7 +86,7 @@ public final class CountersAreExact implements Checker {
     }
 
     /**
-     * Returns whether the error is one of {@code errors}, alone or together with a forgotten sum.
+     * Returns whether the error is one of {@code errors}, alone or together with forgotten sums.
      *
      * @param counted the changes whose increments are expected anyway, and so must not count again
      */
@@ -93,13 +95,21 @@ public final class CountersAreExact implements Checker {
             return true;
         }
         boolean isSumKept = history.documents().changesOf(read.key()).stream()
-                .filter(write -> history.storedDocuments().isUninformed(write, read.answeredNanos()))
-                .flatMapToLong(write -> forgottenSums(write, counted, read, history))
-                .anyMatch(sum -> errors.contains(error - sum));
+                        .filter(write -> history.storedDocuments().isUninformed(write, read.answeredNanos()))
+                        .flatMapToLong(write -> forgottenSums(write, counted, read, history))
+                        .anyMatch(sum -> errors.contains(error - sum))
+                || isExplainedWithRevived(error, errors, counted, read, history);
         if (isSumKept) {
             history.tally().excused(getClass(), Excuse.MEMORY_EXCEEDED);
         }
         return isSumKept;
+    }
+
+    private boolean isExplainedWithRevived(long error, Set<Long> errors, BitSet counted, Read read, History history) {
+        BitSet all = history.storedDocuments().revivedIn(read);
+        all.or(counted);
+        long revived = sumOf(all, history) - sumOf(counted, history);
+        return revived > 0 && isExplained(error - revived, errors, all, read, history);
     }
 
     private static LongStream forgottenSums(DocumentChange write, BitSet counted, Read read, History history) {
