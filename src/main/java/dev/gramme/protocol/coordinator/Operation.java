@@ -31,7 +31,7 @@ public abstract class Operation {
     public final int partition;
     /**
      * The partition's fence when the request began. No state that it reads or writes is older, and the next purge waits
-     * until it has ended. A forwarded command is dated by its fence, but a state that it brings along has its own.
+     * until it has ended. A state that a forwarded command brings along has its own fence.
      */
     public final PurgeFence fence;
 

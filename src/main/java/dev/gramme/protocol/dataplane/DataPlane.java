@@ -6,6 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
@@ -141,8 +142,13 @@ public final class DataPlane {
     /** Describes what the requests in flight are waiting for. The cost is proportional to {@link #requestsInFlight}. */
     public KeyWaits waits() {
         KeyWaits waits = new KeyWaits(self, store, parts.parked, clusterState);
-        parts.coordinator.describeWaits(waits);
+        describeWaits(waits);
         return waits;
+    }
+
+    /** Reports the wait of every unanswered request that has begun, and not only that of each key's oldest. */
+    public void describeWaits(Wait.Observer observer) {
+        parts.coordinator.describeWaits(observer);
     }
 
     /** Returns the parked event that {@code event} resumes; {@code event} itself if there is none. */

@@ -323,7 +323,7 @@ final class StrongCommand extends Operation {
         // No poll is won without this node's vote, so the other owners may succeed where it has failed, as when its
         // disk has just become full. An overloaded key, however, would only get a rival proposer.
         if (failed.failure() == Failure.UNAVAILABLE || failed.failure() == Failure.STORAGE_FULL) {
-            ForwardedCommand.failedHere(request, outcome, beganNanos, event, context);
+            ForwardedCommand.failedHere(request, outcome, beganNanos, fence, event, context);
         } else {
             request.answer(outcome, event);
         }

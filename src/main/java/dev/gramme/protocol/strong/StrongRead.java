@@ -256,7 +256,7 @@ final class StrongRead extends Operation {
         } else {
             PutOutcome.Failed refusal = proposer.proposeInRound(request, /* mayHaveActed= */ false, event, context);
             if (refusal != null) {
-                ForwardedCommand.failedHere(request, refusal, beganNanos, event, context);
+                ForwardedCommand.failedHere(request, refusal, beganNanos, fence, event, context);
             }
         }
     }

@@ -14,6 +14,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.dataplane.TransitionCluster;
@@ -100,6 +101,24 @@ class MovedStrongKeyTest {
         end(newOwner);
 
         assertWritten(request);
+    }
+
+    @Test
+    void a_write_that_is_paused_beyond_its_deadline_is_not_sent_after_a_new_view() {
+        end(oldOwner, newOwner);
+        long request = put(asked, 400);
+        nodes.pause(500);
+        end(asked);
+
+        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Failed.class);
+    }
+
+    @Test
+    void a_paused_write_blames_no_replica() {
+        end(oldOwner);
+        put(asked, 2_000);
+
+        assertThat(nodes.planes.get(asked).waits().of(key)).isEqualTo(Wait.OTHER);
     }
 
     @Test

@@ -6,19 +6,26 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.KeyLock;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.history.Bucket;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -44,7 +51,7 @@ final class ClientRequests {
      */
     private final SortedSet<Bytes> forwarded = new TreeSet<>();
 
-    private final SortedMap<Long, Bytes> idempotencyKeys = new TreeMap<>();
+    private final SortedMap<Long, PutCommand> putCommands = new TreeMap<>();
 
     private long lastId;
 
@@ -99,7 +106,7 @@ final class ClientRequests {
             if (!isStrongRead(put.command())) {
                 puts.recordStart(put.request(), epoch);
             }
-            idempotencyKeys.put(put.request(), put.command().action().idempotencyKey());
+            putCommands.put(put.request(), put.command());
         } else if (event instanceof DataEvent.PutTogether batch) {
             batch.puts().forEach(put -> recordHandling(put, epoch));
         } else if (event instanceof DataEvent.Get get
@@ -139,6 +146,32 @@ final class ClientRequests {
         }
     }
 
+    /**
+     * Finds the strong writes for which the loop has no proposer, and which it has paused until a ring change ends.
+     * They take part in no round, and any later one asks the owners of this topology or of a newer one.
+     */
+    void recordPauses(int loop, long epoch, DataPlane plane) {
+        Set<Key> paused = new HashSet<>();
+        plane.describeWaits(new Wait.Observer() {
+            @Override
+            public void waits(Key key, Wait wait) {
+                if (wait.equals(Wait.OTHER)) {
+                    paused.add(key);
+                }
+            }
+
+            @Override
+            public @Nullable KeyLock knownLock(Key key) {
+                return null;
+            }
+        });
+        puts.recordRestart(loop, epoch, put -> paused.contains(commandOf(put).key()));
+    }
+
+    private PutCommand commandOf(long put) {
+        return Objects.requireNonNull(putCommands.get(put));
+    }
+
     private void recordForwarded(Message message) {
         if (message instanceof Message.CoordinatePut put && put.command() instanceof PutCommand command) {
             forwarded.add(command.action().idempotencyKey());
@@ -147,7 +180,7 @@ final class ClientRequests {
 
     void answer(DataEffect.Answer done) {
         long request = done.request();
-        idempotencyKeys.remove(request);
+        putCommands.remove(request);
         switch (done.outcome()) {
             case PutOutcome put -> answer(done, puts.remove(request), put);
             case GetOutcome get -> answer(done, gets.remove(request), get);
@@ -186,7 +219,10 @@ final class ClientRequests {
 
     /** Returns whether a loop coordinates an unanswered request that began under an older topology. */
     boolean hasOlderThan(int loop, long epoch) {
-        return puts.hasOlderThan(loop, epoch, put -> !forwarded.contains(idempotencyKeys.get(put)))
+        return puts.hasOlderThan(
+                        loop,
+                        epoch,
+                        put -> !forwarded.contains(commandOf(put).action().idempotencyKey()))
                 || gets.hasOlderThan(loop, epoch, get -> true)
                 || lists.hasOlderThan(loop, epoch, list -> true);
     }

@@ -641,6 +641,8 @@ public final class NodeProcess {
     private List<DataEffect> handleOnDataPlane(int loop, DataEvent event, DataEvent handled) {
         if (event instanceof DataEvent.ViewChanged changed) {
             topologies[loop] = changed.view().topology();
+            // The new view may end a pause, so look before the plane handles it.
+            requests.recordPauses(loop, topologies[loop].epoch(), planes.get(loop));
         }
 
         recordTime(event);
@@ -652,6 +654,9 @@ public final class NodeProcess {
             requests.recordHandling(event, topologies[loop].epoch());
         }
         requests.recordEffects(event, effects);
+        if (effects.stream().anyMatch(DataEffect.CaughtUp.class::isInstance)) {
+            requests.recordPauses(loop, topologies[loop].epoch(), plane);
+        }
         if (cluster.scenario().has(Feature.TINY_QUEUES) && plane.requestsInFlight() > 1) {
             cluster.reachableQuorums().queueFilled(this);
         }

@@ -23,6 +23,12 @@ final class PendingRequests<T> {
         started.put(request, epoch);
     }
 
+    /** Counts the loop's older requests that pass the filter as if they began under this topology. */
+    void recordRestart(int loop, long epoch, LongPredicate filter) {
+        started.replaceAll(
+                (request, began) -> began < epoch && loopOf(request) == loop && filter.test(request) ? epoch : began);
+    }
+
     /** Records that a request has not begun after all, and will begin under a topology that is not known yet. */
     void recordWaiting(long request) {
         started.remove(request);

@@ -6,6 +6,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.compat.OlderProposers;
@@ -43,6 +44,9 @@ final class ForwardCandidates {
     /** When the command began at this node, from which its age counts for {@link #freshUntilNanos}. */
     private final long beganNanos;
 
+    /** Dates the messages. It may be above the fence of an operation that continues a failed attempt at this node. */
+    private final PurgeFence fence;
+
     private boolean hasSent;
     private boolean triesNoMore;
     private boolean mayHaveActed;
@@ -54,8 +58,8 @@ final class ForwardCandidates {
         this.rules = ForwardRules.of(request, context.limits());
         this.context = context;
         this.isHedgeable = Offers.suit(request, event.cluster(), context);
-
         this.beganNanos = beganNanos;
+        this.fence = event.cluster().purgeFences().forwardingFence(request.partition());
     }
 
     boolean hasSent() {
@@ -179,7 +183,7 @@ final class ForwardCandidates {
             event.out()
                     .send(
                             winner.node,
-                            new Message.CoordinatePut(id, as(RequestOptions.Duplicate.REMINDER), put.fence, bootId));
+                            new Message.CoordinatePut(id, as(RequestOptions.Duplicate.REMINDER), fence, bootId));
         }
     }
 
@@ -219,7 +223,7 @@ final class ForwardCandidates {
         // The candidate does not carry out the put if it has restarted since (another boot id), or has purged
         // tombstones since the put began (a higher fence). In both cases a late duplicate could bring back a deleted
         // value.
-        Message message = new Message.CoordinatePut(id, rest, put.fence, view.bootId(candidate), offerEndMillis);
+        Message message = new Message.CoordinatePut(id, rest, fence, view.bootId(candidate), offerEndMillis);
         event.out().send(candidate, message, Math.min(request.deadlineNanos(), freshUntilNanos(candidate, event)));
         return attempt;
     }

@@ -9,6 +9,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.KeyLock;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
@@ -83,10 +84,23 @@ public final class ForwardedCommand extends Operation {
             long beganNanos,
             EventContext event,
             CoordinatorContext context) {
-        super(
-                event.nextId(request.key().bucket()),
-                request.partition(),
-                event.cluster().purgeFences().forwardingFence(request.partition()));
+        this(
+                request,
+                refusal,
+                beganNanos,
+                event.cluster().purgeFences().forwardingFence(request.partition()),
+                event,
+                context);
+    }
+
+    private ForwardedCommand(
+            CommandRequest request,
+            PutOutcome.Failed refusal,
+            long beganNanos,
+            PurgeFence fence,
+            EventContext event,
+            CoordinatorContext context) {
+        super(event.nextId(request.key().bucket()), request.partition(), fence);
         this.request = request;
         this.refusal = refusal;
         this.context = context;
@@ -135,11 +149,14 @@ public final class ForwardedCommand extends Operation {
      *
      * @param outcome a failure, or an unknown outcome if the command may have been proposed or written
      * @param beganNanos when the command began here
+     * @param fence under which it began. A later purge must go on waiting for the command, because its first version
+     *     may have been deleted meanwhile, and the next one would bring the value back
      */
     public static void failedHere(
             CommandRequest request,
             PutOutcome outcome,
             long beganNanos,
+            PurgeFence fence,
             EventContext event,
             CoordinatorContext context) {
         if (request.replyTarget() instanceof ReplyTarget.Peer || event.nanos() >= request.deadlineNanos()) {
@@ -147,7 +164,7 @@ public final class ForwardedCommand extends Operation {
             return;
         }
         PutOutcome.Failed refusal = outcome instanceof PutOutcome.Failed failed ? failed : UNREACHABLE;
-        ForwardedCommand put = new ForwardedCommand(request, refusal, beganNanos, event, context);
+        ForwardedCommand put = new ForwardedCommand(request, refusal, beganNanos, fence, event, context);
         if (outcome instanceof PutOutcome.Indeterminate unknown) {
             put.indeterminate = unknown;
             put.candidates.mayHaveActed();
@@ -481,10 +498,18 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
+    private void endPause(EventContext event) {
+        phase = Phase.NO_CANDIDATE_LEFT;
+        candidates.readmitThoseInOtherRing();
+        tryNextInTime(event);
+    }
+
     /** Tries the next candidate at once if all silent ones are suspected or down, or if none was left before. */
     @Override
     public void viewChanged(EventContext event) {
-        if (isUndecided()
+        if (phase == Phase.AWAITING_RING) {
+            endPause(event);
+        } else if (isUndecided()
                 && (phase == Phase.NO_CANDIDATE_LEFT
                         || candidates.silentNodes().noneMatch(event.cluster().view()::isReadable))) {
             tryNext(event);
@@ -501,9 +526,7 @@ public final class ForwardedCommand extends Operation {
             candidates.remind(decided.winner, event);
             answer(decided.outcome, event);
         } else if (phase == Phase.AWAITING_RING) {
-            phase = Phase.NO_CANDIDATE_LEFT;
-            candidates.readmitThoseInOtherRing();
-            tryNextInTime(event);
+            endPause(event);
         } else if (event.nanos() >= request.deadlineNanos()) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
             answerIndeterminate("no answer from " + candidates.silentNodes().toList() + " before the deadline", event);
@@ -550,6 +573,10 @@ public final class ForwardedCommand extends Operation {
 
     @Override
     public void describeWait(Wait.Observer observer) {
+        if (phase == Phase.AWAITING_RING && candidates.silent().isEmpty()) {
+            observer.waits(request.key(), Wait.OTHER);
+            return;
+        }
         KeyLock lock = request.isStrong() ? observer.knownLock(request.key()) : null;
         // A transaction does not wait for a lock that its own attempt holds.
         boolean isLockedOut = lock != null

@@ -374,7 +374,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
         if (outcome instanceof PutOutcome.Indeterminate && isOutdated && forwardable != null) {
             // The state includes what this node held, so it can't be sent under a higher fence. The command can, and
             // this node stores the version that another coordinator makes of it.
-            ForwardedCommand.failedHere(forwardable, outcome, event.nanos(), event, context);
+            ForwardedCommand.failedHere(forwardable, outcome, event.nanos(), fence, event, context);
         } else {
             request.answer(ReturnedDocument.addTo(outcome, request.write(), version.state()), event);
         }

@@ -5,12 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +87,36 @@ class FallbackWithoutPromiseTest {
         cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut;
 
         assertThat(put("v")).isInstanceOf(PutOutcome.Indeterminate.class);
+    }
+
+    @Test
+    void the_coordinator_promises_the_fence_only_after_the_forwarded_put_has_ended() {
+        owners.forEach(cluster::down);
+        List<PurgeFence> promises = new ArrayList<>();
+        cluster.lost = flight -> {
+            if (flight.message() instanceof PurgeReply.Done done) {
+                promises.add(done.fence());
+            }
+            return flight.message() instanceof Message.CoordinatePut;
+        };
+        cluster.send(
+                lagging,
+                MiniCluster.with(
+                        cluster.command(KEY, CausalContext.EMPTY, "v"),
+                        MiniCluster.options(1, 2, /* strict= */ false, 60_000)));
+        cluster.sleep(100);
+        owners.forEach(owner -> cluster.publish(owner, Liveness.UP));
+        cluster.sleep(30_000);
+        Message raise = new PurgeRequest.Raise(
+                1, cluster.ring.partitionOf(KEY), cluster.ring.hash(), PurgeFence.of(7), PurgeFence.NONE, 0);
+
+        cluster.deliver(owners.getFirst(), lagging, raise);
+        assertThat(cluster.hints()).isZero();
+        assertThat(promises).isEmpty();
+
+        cluster.sleep(31_000);
+        cluster.deliver(owners.getFirst(), lagging, raise);
+        assertThat(promises).contains(PurgeFence.of(7));
     }
 
     private List<String> read() {
