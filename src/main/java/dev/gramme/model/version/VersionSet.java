@@ -465,8 +465,11 @@ public record VersionSet(
 
     /**
      * Returns a state with only the siblings that {@code dots} accepts, as if this node had never received the others.
-     * The context ends below the dots of the removed siblings, so it does not claim that they were replaced. A sibling
-     * that comes after a removed one of the same actor is removed too, because no context can tell the two apart.
+     * The context omits the dots of the removed siblings, so it does not claim that they were replaced. It still covers
+     * later dots of their actors, because a sibling that stays may have replaced those.
+     *
+     * <p>The version vector must cover every sibling. So one that comes after a removed one of the same actor is
+     * removed too, and that actor's dots end before both.
      *
      * <p>A node that has missed a purge gives up its data, which may have deleted values. It keeps only the versions
      * that it has created since its start, and this picks them out.
@@ -477,14 +480,16 @@ public record VersionSet(
         List<Version> kept = new ArrayList<>(siblings.size());
         CausalContext seen = context;
         for (Version sibling : siblings) {
-            if (dots.test(sibling.dot())) {
+            Dot dot = sibling.dot();
+            long contiguous = seen.contiguousCounterOf(dot.actor());
+            if (!dots.test(dot)) {
+                seen = seen.withoutDots(List.of(dot));
+            } else if (dot.counter() <= contiguous) {
                 kept.add(sibling);
             } else {
-                seen = seen.truncatedBefore(sibling.dot());
+                seen = seen.truncatedBefore(new Dot(dot.actor(), contiguous + 1));
             }
         }
-        CausalContext covered = seen;
-        kept.removeIf(sibling -> !covered.covers(sibling.dot()));
         return kept.isEmpty() || register != null ? EMPTY : new VersionSet(seen, kept, replaced.coveredBy(seen));
     }
 

@@ -76,6 +76,29 @@ class VersionSetTest {
     }
 
     @Test
+    void a_version_behind_a_removed_sibling_of_its_actor_stays_replaced() {
+        VersionSet old = first.put(CausalContext.EMPTY, version(A, 4))
+                .put(CausalContext.EMPTY, version(A, 6))
+                .put(CausalContext.EMPTY, version(A, 9));
+        VersionSet state = old.put(CausalContext.EMPTY.withDots(List.of(new Dot(A, 4), new Dot(A, 9))), version(B, 1));
+
+        VersionSet restricted = state.restrictedTo(dot -> dot.actor() == B);
+
+        assertEquals(List.of(new Dot(A, 1), new Dot(A, 6), new Dot(B, 1)), dots(restricted.merge(old)));
+    }
+
+    @Test
+    void a_version_does_not_stay_replaced_by_a_sibling_that_is_removed_with_an_earlier_one() {
+        VersionSet old = first.put(CausalContext.EMPTY, version(A, 4));
+        VersionSet state = old.put(CausalContext.EMPTY.withDot(new Dot(A, 4)), version(A, 6))
+                .put(CausalContext.EMPTY, version(B, 1));
+
+        VersionSet restricted = state.restrictedTo(dot -> !dot.equals(new Dot(A, 1)));
+
+        assertEquals(List.of(new Dot(A, 1), new Dot(A, 4), new Dot(B, 1)), dots(restricted.merge(old)));
+    }
+
+    @Test
     void later_siblings_of_the_actor_of_a_removed_one_are_removed_too() {
         VersionSet state = first.put(CausalContext.EMPTY, version(A, 4));
 
