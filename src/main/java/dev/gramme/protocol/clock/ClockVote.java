@@ -9,6 +9,10 @@ import java.util.stream.Stream;
 /** Decides a node's time from the readings of one poll. The package description gives the rules. */
 final class ClockVote {
     private final Reading own;
+
+    /** The median that earlier polls have found, or this node's time if they found none. */
+    private final long lastMedian;
+
     private final List<Reading> readings;
 
     /** The offsets of the clocks that are set, in ascending order. */
@@ -17,11 +21,13 @@ final class ClockVote {
     private final int majority;
 
     /**
+     * @param time this node's time so far
      * @param readings of the members that have answered, with {@code own} if this node is one
      * @param members how many could answer if all were up
      */
-    ClockVote(Reading own, List<Reading> readings, int members) {
+    ClockVote(ClusterTime time, Reading own, List<Reading> readings, int members) {
         this.own = own;
+        this.lastMedian = time.hasOffsets() ? time.medianOffset() : own.time();
         this.readings = readings;
         this.clocks = sorted(Reading::clock);
         int abstentions = readings.size() - clocks.length;
@@ -130,19 +136,25 @@ final class ClockVote {
         return hasMajority() ? Math.clamp(offset, reached(), notPassed()) : offset;
     }
 
-    /** Keeps the node's time if it agrees with {@code earliest}, and corrects it as far as it is provably wrong. */
+    /**
+     * Keeps the last median if it agrees with {@code earliest}, and corrects it as far as it is provably wrong. If each
+     * poll started from the node's time instead, polls that miss an answer would follow a drifting clock step by step.
+     */
     private ClusterTime between(long earliest, long latest, Basis basis) {
-        long kept = LongStream.of(own.time(), own.clock())
+        long kept = LongStream.of(lastMedian, own.clock())
                 .filter(each -> ClusterTime.agree(each, earliest))
                 .findFirst()
                 .orElse(earliest);
         long proven = hasMajority() ? Math.clamp(kept, lowestMedian(), highestMedian()) : kept;
+        long median = vouchesForOwnClock()
+                ? Math.clamp(proven, own.clock() - ClusterTime.RETURN_MILLIS, own.clock() + ClusterTime.RETURN_MILLIS)
+                : proven;
         // The machine's clock is preferred whenever it is close enough. One that is overruled must come closer than one
         // in use has to stay, or a clock at the limit would be taken and dropped in turns.
         long tolerance = own.clock() == own.time() ? ClusterTime.PRECISION_MILLIS : ClusterTime.RETURN_MILLIS;
-        long offset = vouchesForOwnClock() || Math.abs(own.clock() - proven) <= tolerance ? own.clock() : proven;
+        long offset = Math.abs(own.clock() - median) <= tolerance ? own.clock() : median;
         // Times within the tolerance agree, so only a larger gap to the latest candidate is a doubt.
         long doubtMillis = latest - offset > ClusterTime.TOLERANCE_MILLIS ? latest - offset : 0;
-        return new ClusterTime(basis, offset, doubtMillis, own.clock());
+        return new ClusterTime(basis, offset, doubtMillis, own.clock(), median);
     }
 }

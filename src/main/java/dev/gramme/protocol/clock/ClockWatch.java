@@ -260,6 +260,6 @@ public final class ClockWatch {
                 all.add(reading);
             }
         }
-        return new ClockVote(own, all, members.size());
+        return new ClockVote(time, own, all, members.size());
     }
 }

@@ -13,8 +13,9 @@ import java.util.Optional;
  * @param offset of the node's time
  * @param doubtMillis how much later it may be, if the members' clocks disagree and no majority decides
  * @param clockOffset of the machine's clock when it was last compared; equal to {@code offset} if it was right
+ * @param medianOffset of the members' median, as far as it is known; equal to {@code offset} if the clock was wrong
  */
-public record ClusterTime(Basis basis, long offset, long doubtMillis, long clockOffset) {
+public record ClusterTime(Basis basis, long offset, long doubtMillis, long clockOffset, long medianOffset) {
     /** Clocks that differ by no more than this agree. Twice this is within what the deduplication of retries allows. */
     public static final long TOLERANCE_MILLIS = 2_000;
 
@@ -27,9 +28,9 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
     /** The start of 2020. A clock that shows less was never set, as on a machine without a battery. */
     static final long EARLIEST_MILLIS = 1_577_836_800_000L;
 
-    public static final ClusterTime UNCHECKED = new ClusterTime(Basis.UNCHECKED, 0, 0, 0);
-    static final ClusterTime CHECKING = new ClusterTime(Basis.CHECKING, 0, 0, 0);
-    static final ClusterTime SOLE = new ClusterTime(Basis.SOLE, 0, 0, 0);
+    public static final ClusterTime UNCHECKED = new ClusterTime(Basis.UNCHECKED, 0, 0, 0, 0);
+    static final ClusterTime CHECKING = new ClusterTime(Basis.CHECKING, 0, 0, 0, 0);
+    static final ClusterTime SOLE = new ClusterTime(Basis.SOLE, 0, 0, 0, 0);
 
     /** The evidence for a time. With the first three, the node follows the machine's clock wherever it goes. */
     public enum Basis {
@@ -61,6 +62,11 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
         return basis == Basis.AGREED;
     }
 
+    /** Whether the offsets come from a comparison of clocks. Otherwise they mean nothing. */
+    boolean hasOffsets() {
+        return basis == Basis.COMPARED || basis == Basis.AGREED;
+    }
+
     public boolean isConfirmed() {
         return basis != Basis.UNCHECKED && basis != Basis.CHECKING;
     }
@@ -68,12 +74,14 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
     /** Returns the node's time when the machine's clocks show {@code machine}. */
     public Now at(Now machine) {
         long clockMillis = machine.wallMillis();
-        if (basis != Basis.COMPARED && basis != Basis.AGREED) {
+        if (!hasOffsets()) {
             return new Now(machine.nanos(), clockMillis, clockMillis, trustIn(clockMillis));
         }
         long own = offsetOf(machine);
         boolean isRight = offset == clockOffset && Math.abs(own - offset) <= PRECISION_MILLIS;
-        long millis = isRight ? clockMillis : clockMillis - own + offset;
+        // A clock that was nearly too far from the median may have moved further since. Follow it only up to the limit.
+        long followed = Math.clamp(own, medianOffset - PRECISION_MILLIS, medianOffset + PRECISION_MILLIS);
+        long millis = clockMillis - own + (isRight ? followed : offset);
         // The machine's clock may have jumped forward since the last poll. That is an error, unless the machine was
         // suspended, and only other members can tell. Until they do, keep the old time, with the clock as upper bound.
         boolean hasJumped = own - Math.max(clockOffset, offset + doubtMillis) > TOLERANCE_MILLIS;

@@ -151,6 +151,29 @@ class ClockWatchTest {
         assertThat(first.problem()).isEmpty();
     }
 
+    @ParameterizedTest
+    @CsvSource({"99, -1", "-99, -1", "95, 0", "-95, 1", "0, 1"})
+    void a_drifting_clock_is_followed_no_further_than_the_precision(long error, int cutOff) {
+        Machine first = start(error, 0, 0);
+        if (cutOff >= 0) {
+            machines.get(cutOff).side = 1;
+        }
+
+        for (int second = 0; second < 100; second++) {
+            first.clockError += error < 0 ? -5 : 5;
+            run(1);
+            assertThat(first.error()).isBetween(-101L, 101L);
+        }
+    }
+
+    @Test
+    void small_jumps_do_not_add_up_before_the_members_have_answered() {
+        Machine first = start(90, 0, 0);
+        first.clockError += 90;
+
+        assertThat(first.error()).isBetween(0L, 101L);
+    }
+
     @Test
     void a_bare_majority_confirms_the_time_and_the_last_answer_corrects_it() {
         Machine first = start(-1_000, 0, 0, 0);
