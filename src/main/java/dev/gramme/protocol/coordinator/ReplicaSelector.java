@@ -34,7 +34,8 @@ public final class ReplicaSelector {
      *   <li>this node, if it is an owner,
      *   <li>the other owners. While the ring changes, future owners are among these: they do not hold the key yet,
      *   <li>fallbacks and then further nodes, this one first: if no owner can be reached, any node may take the write,
-     *   <li>suspected owners, and for a delete those with full disks.
+     *   <li>suspected owners, and for a delete those with full disks,
+     *   <li>the other suspects.
      * </ol>
      *
      * A strict put is coordinated by owners only. The changes of a document all go to its first owner that is up, where
@@ -74,9 +75,17 @@ public final class ReplicaSelector {
         moveSlowOwnersBack(nodes, request.partition(), cluster, isSlow);
         orderBySite(nodes, request.partition(), cluster);
         // Suspects are missing from the list, but may well be healthy. Asking them last is better than failing.
+        ClusterView view = cluster.view();
         for (NodeId owner : list.missing()) {
-            if (request.routing(cluster.view()).mayStore(owner)) {
+            if (request.routing(view).mayStore(owner)) {
                 nodes.add(owner);
+            }
+        }
+        if (!request.isStrict() && !view.suspects().isEmpty()) {
+            for (NodeId node : cluster.sites().nearFirst(view.walk(request.partition()))) {
+                if (view.mayStore(node) && !nodes.contains(node)) {
+                    nodes.add(node);
+                }
             }
         }
         if (cluster.policy(request.key()) == ConflictPolicy.MERGE) {

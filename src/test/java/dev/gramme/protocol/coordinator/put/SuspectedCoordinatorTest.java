@@ -59,6 +59,23 @@ class SuspectedCoordinatorTest {
     }
 
     @Test
+    void a_suspected_fallback_coordinates_a_put_that_all_owners_refuse() {
+        Key key = Key.of("b", "k");
+        NodeId fallback = nodes.nonOwner(key);
+        nodes.owners(key).forEach(owner -> nodes.disks.get(owner).broken = true);
+        nodes.publish(fallback, new Liveness(Liveness.State.SUSPECT, true));
+
+        PutOutcome outcome = nodes.put(
+                nodes.owners(key).getFirst(),
+                nodes.command(key, CausalContext.EMPTY, "v").withOptions(MiniCluster.options(0, 1, false, 1_500)));
+
+        assertThat(outcome)
+                .isInstanceOfSatisfying(
+                        PutOutcome.Written.class,
+                        written -> assertThat(written.coordinator()).isEqualTo(fallback));
+    }
+
+    @Test
     void gets_move_on_from_a_silent_suspect_when_the_hedging_budget_is_spent() {
         askCutOffNode((asked, key) -> nodes.send(asked, new GetCommand(key, MiniCluster.options(1, 0, false, 1_500))));
 
