@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.FileRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
+import dev.gramme.sim.network.NetworkConditions;
 import dev.gramme.sim.scenario.Scenario;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -48,6 +51,35 @@ class TransferProgressTest {
                 .isEqualTo(TIMEOUT);
         assertThat(roundTripsUntilTimeout("two sites", /* isNear= */ false, page -> List.of("k" + page)))
                 .isEqualTo(TIMEOUT);
+    }
+
+    @Test
+    void at_high_latency_each_piece_of_a_file_adds_a_round_trip() {
+        assertThat(roundTripsUntilTimeoutOfFile(request -> Math.min(request, PAGES)))
+                .isEqualTo(TIMEOUT + PAGES + TransferProgress.FILE_ATTEMPTS);
+    }
+
+    @Test
+    void a_file_that_keeps_starting_again_gains_time_only_for_its_first_attempts() {
+        assertThat(roundTripsUntilTimeoutOfFile(request -> request % PAGES))
+                .isEqualTo(TIMEOUT + PAGES * TransferProgress.FILE_ATTEMPTS);
+    }
+
+    private static int roundTripsUntilTimeoutOfFile(IntUnaryOperator pieceOfRequest) {
+        SimCluster cluster = new SimCluster(Scenario.named("nodes join"), 1, Tampering.NONE, new Trace(null));
+        NetworkConditions slow = new NetworkConditions(0, 0, 0, 0, false, 1, 0, /* highLatency= */ true);
+        cluster.network().conditions(slow);
+        NodeId receiver = cluster.nodes().getFirst().id();
+        NodeId source = cluster.nodes().getLast().id();
+        BooleanSupplier hasTime = cluster.transferProgress().timeout(TIMEOUT * slow.addedRoundTripNanos());
+        int roundTrips = 0;
+        for (; hasTime.getAsBoolean(); roundTrips++) {
+            Bytes position = Bytes.utf8("p" + pieceOfRequest.applyAsInt(roundTrips));
+            Message request = new FileRequest(roundTrips, 0, 1, /* transferId= */ 1, position, 1024, 0);
+            cluster.transferProgress().sent(receiver, source, request);
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + slow.addedRoundTripNanos());
+        }
+        return roundTrips;
     }
 
     @Test
