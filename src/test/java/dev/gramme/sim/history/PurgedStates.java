@@ -43,6 +43,14 @@ public final class PurgedStates {
                 .toList();
     }
 
+    /** Returns whether an owner has purged an expired value of the key at this time or later. */
+    public boolean hasExpiredValueSince(Key key, long sinceNanos) {
+        return byKey.getOrDefault(key, List.of()).stream()
+                .filter(purged -> purged.atNanos >= sinceNanos)
+                .flatMap(purged -> purged.state.values().stream())
+                .anyMatch(value -> value.content().expiresMillis() != 0);
+    }
+
     /** Returns the context of the first purged state that had seen this dot; empty if there is none. */
     public CausalContext firstCovering(Key key, Dot dot) {
         return byKey.getOrDefault(key, List.of()).stream()

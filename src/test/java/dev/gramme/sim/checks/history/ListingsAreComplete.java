@@ -14,17 +14,19 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that no listing shows a key twice or out of order, and that the last ones, made when the cluster had
- * converged, show exactly the keys that have a value. Keys with a value that expires are left out.
+ * converged, show exactly the keys that have a value. Keys with a value that expires are left out, also if that value
+ * was purged between the listing and the final state.
  */
 public final class ListingsAreComplete implements Checker {
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
         SortedMap<Integer, SortedSet<Key>> shown = new TreeMap<>();
-        SortedSet<Key> shownAtLast = new TreeSet<>();
+        SortedMap<Key, ListedPage> shownAtLast = new TreeMap<>();
         for (ListedPage page : history.listedPages()) {
             history.tally().judged(getClass());
             List<FullName> names =
@@ -40,7 +42,7 @@ public final class ListingsAreComplete implements Checker {
                     found.add(page.describe() + " shows " + key + " twice or in the wrong place");
                 }
                 if (page.last()) {
-                    shownAtLast.add(key);
+                    shownAtLast.put(key, page);
                 }
             });
         }
@@ -50,15 +52,19 @@ public final class ListingsAreComplete implements Checker {
                 .collect(Collectors.toSet());
         finalStates.stream()
                 .filter(finalState -> listedBuckets.contains(finalState.key().bucket()))
-                .forEach(finalState -> check(finalState, shownAtLast, history, found));
+                .forEach(finalState -> check(finalState, shownAtLast.get(finalState.key()), history, found));
         return found;
     }
 
-    private static void check(FinalState finalState, SortedSet<Key> shown, History history, List<String> found) {
+    private static void check(
+            FinalState finalState, @Nullable ListedPage shownOn, History history, List<String> found) {
         boolean expires = finalState.merged().siblings().stream()
                 .anyMatch(sibling -> sibling.content().expiresMillis() != 0);
         boolean hasValue = !finalState.merged().values().isEmpty();
-        if (!expires && hasValue != shown.contains(finalState.key())) {
+        boolean hadValue = hasValue
+                || (shownOn != null
+                        && history.purgedStates().hasExpiredValueSince(finalState.key(), shownOn.invokedNanos()));
+        if (!expires && hadValue != (shownOn != null)) {
             found.add("the last listing " + (hasValue ? "misses " : "shows ") + finalState.describe(history));
         }
     }
