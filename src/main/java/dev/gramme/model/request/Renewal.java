@@ -11,8 +11,8 @@ import dev.gramme.model.version.VersionSet;
  *
  * @param replicaState the merged siblings that the read has found, expired ones included. The renewal writes them back
  *     with the new expiry
- * @param fence dates the read relative to the purges of tombstones. A replica that has purged since refuses the
- *     renewal, which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
+ * @param fence dates the read relative to the purges of tombstones. A replica that has purged since refuses to
+ *     renew versions that it does not know, which may be deleted ones ({@link dev.gramme.protocol.core.PurgeFences})
  * @param options their time to live is the new one of the values
  */
 public record Renewal(Key key, VersionSet replicaState, PurgeFence fence, RequestOptions options)

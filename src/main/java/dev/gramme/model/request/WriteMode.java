@@ -22,8 +22,8 @@ public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead,
      * it replaces.
      *
      * @param state the merged states of R replicas
-     * @param fence dates the read relative to the purges of tombstones. A node that has purged since refuses the state,
-     *     which could bring back a deleted value ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param fence dates the read relative to the purges of tombstones. A node that has purged since refuses a state
+     *     with unknown versions, which may be deleted ones ({@link dev.gramme.protocol.core.PurgeFences})
      * @param returnsValue whether the outcome should show the document as this change has left it
      * @param isOutline whether {@code state} comes without its siblings, because the coordinator probably has them. It
      *     is then never merged, and a coordinator that {@linkplain #isKnownTo lacks something} refuses the command

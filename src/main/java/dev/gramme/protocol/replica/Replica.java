@@ -245,10 +245,7 @@ public final class Replica implements LocalReplica {
                 case PutCommand put -> put(put, target, event);
                 case SharedChange shared ->
                     versionWriter.change(shared.commands(), target, fenceOfPut(target, event), event);
-                case Renewal renewal ->
-                    isOutdated(renewal.fence(), target, event)
-                            ? OUTDATED
-                            : versionWriter.renew(renewal, target, fenceOfRead(renewal.fence(), target, event), event);
+                case Renewal renewal -> renew(renewal, target, event);
             };
         } catch (StoreBrokenException e) {
             return new WriteResult.Refused(
@@ -261,11 +258,32 @@ public final class Replica implements LocalReplica {
         if (!(put.mode() instanceof WriteMode.AfterRead found)) {
             return versionWriter.put(put, target, fenceOfPut(target, event), event);
         }
-        if (isOutdated(found.fence(), target, event)) {
+        PurgeFence readFence = refreshedFence(found.state(), found.fence(), target, event);
+        if (isOutdated(readFence, target, event)) {
             return OUTDATED;
         }
-        PurgeFence fence = PurgeFence.min(fenceOfPut(target, event), fenceOfRead(found.fence(), target, event));
+        PurgeFence fence = PurgeFence.min(fenceOfPut(target, event), fenceOfRead(readFence, target, event));
         return versionWriter.put(put, target, fence, event);
+    }
+
+    private WriteResult renew(Renewal renewal, WriteTarget target, EventContext event) {
+        PurgeFence readFence = refreshedFence(renewal.replicaState(), renewal.fence(), target, event);
+        return isOutdated(readFence, target, event)
+                ? OUTDATED
+                : versionWriter.renew(renewal, target, fenceOfRead(readFence, target, event), event);
+    }
+
+    /**
+     * Returns the fence by which a state that was read under {@code found} is judged. If this node holds or has
+     * replaced all its versions, the state can bring nothing back, and is as recent as the node's own. So a purge of
+     * other keys between a read and its write does not fail the write.
+     */
+    private PurgeFence refreshedFence(VersionSet read, PurgeFence found, WriteTarget target, EventContext event) {
+        PurgeFence current = event.cluster().purgeFences().fence(target.partition());
+        return found.isOlderThan(current)
+                        && versionWriter.held(target).context().covers(read.context())
+                ? current
+                : found;
     }
 
     /** Whether a read under this fence is too old for this node to store its result. */

@@ -206,7 +206,8 @@ final class VersionWriter {
         return latest == null ? renewed.siblings().getLast() : latest;
     }
 
-    private VersionSet held(WriteTarget target) {
+    /** Returns what this node holds of the key: its state as an owner, or its hints as a fallback. */
+    VersionSet held(WriteTarget target) {
         return target.isOwned()
                 ? stateView.owned(target.partition(), target.key())
                 : stateView.hinted(target.partition(), target.key());

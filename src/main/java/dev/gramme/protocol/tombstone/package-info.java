@@ -68,7 +68,7 @@
  * true, so a round may stop anywhere and be repeated. The tests' package {@code tombstone.model} has the full argument
  * and checks a model of the protocol against many seeds.
  *
- * <p>Three details go beyond that model:
+ * <p>Four details go beyond that model:
  *
  * <ul>
  *   <li>Owners promise before other members do, and a fallback refuses by its promised fence, not by its current one.
@@ -83,6 +83,9 @@
  *       its own fence, and so does whatever the owner coordinates itself. Fallbacks may refuse those, so such an owner
  *       prefers to forward its puts while another owner is down. It promises no lower fence, because a purge under
  *       that one would not outdate the commands that it has forwarded.
+ *   <li>A round does not wait for a write that follows a read, such as a renewal or a change of a document. If the
+ *       write's coordinator holds or has replaced every version that was read, the read adds nothing, and takes the
+ *       coordinator's fence. Otherwise it keeps its own, and may be refused.
  * </ul>
  *
  * <h2>A node that has lost data</h2>

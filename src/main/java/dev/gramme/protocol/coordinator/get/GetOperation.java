@@ -411,7 +411,7 @@ public final class GetOperation extends Operation {
                 attempts.fastest(),
                 replies,
                 merged,
-                attempts.resultFence(fence),
+                attempts.oldestFence(),
                 owners.isConfirmed());
         request.requester().answer(read, event);
     }
@@ -453,7 +453,7 @@ public final class GetOperation extends Operation {
         GetTracker tracker = attempts.tracker();
         if (tracker.replies() + tracker.incomplete() > 1) {
             VersionSet settled = tracker.merged().applyPolicy(event.cluster().policy(request.key()));
-            PurgeFence oldest = attempts.oldestFence(fence);
+            PurgeFence oldest = attempts.oldestFence();
             ReadRepair.repair(attempts, partition, request.key(), settled, oldest, event, context);
         }
     }

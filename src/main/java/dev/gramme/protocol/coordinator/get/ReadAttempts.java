@@ -235,23 +235,17 @@ final class ReadAttempts {
         return isAnyOutdated;
     }
 
-    /** The fence of the oldest answer in the merged state, or {@code own}, if that is older. */
-    PurgeFence oldestFence(PurgeFence own) {
-        PurgeFence oldest = own;
+    /**
+     * The fence of the oldest answer in the merged state. The fence under which the get began does not matter: the
+     * state consists of the answers alone, and this node learns of a purge later than the owners.
+     */
+    PurgeFence oldestFence() {
+        PurgeFence oldest = PurgeFence.HIGHEST;
         for (int i = 0; i < all.size(); i++) {
             ReadAttempt attempt = all.get(i);
             oldest = attempt.isMerged() ? PurgeFence.min(oldest, attempt.fence) : oldest;
         }
         return oldest;
-    }
-
-    /**
-     * The fence of the result. No merged answer is older than the last known purge, so the result is not either, even
-     * if this node missed that purge and began the get under an older fence. Otherwise all nodes would refuse a write
-     * that is based on it.
-     */
-    PurgeFence resultFence(PurgeFence own) {
-        return oldestFence(PurgeFence.max(own, purgedFence));
     }
 
     /** How long to wait for the silent replicas before another one is asked. */

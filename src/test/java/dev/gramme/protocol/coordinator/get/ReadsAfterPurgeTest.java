@@ -76,6 +76,16 @@ class ReadsAfterPurgeTest {
         assertThat(((GetOutcome.Read) five.gets.get(get)).fence()).isEqualTo(PurgeFence.NONE);
     }
 
+    @Test
+    void a_result_is_no_older_than_its_answers_if_the_asked_node_has_yet_to_hear_of_their_fence() {
+        long get = begin(2);
+
+        answer(requests.get(0), value(1, "kept"), FENCE, PurgeFence.NONE);
+        answer(requests.get(1), value(1, "kept"), FENCE, PurgeFence.NONE);
+
+        assertThat(((GetOutcome.Read) five.gets.get(get)).fence()).isEqualTo(FENCE);
+    }
+
     private long begin(int r) {
         five.lost = flight -> flight.message() instanceof Message.ReplicaGet && requests.add(flight);
         return five.send(five.nonOwner(KEY), new GetCommand(KEY, RequestOptions.DEFAULT.withR(r)));

@@ -87,10 +87,22 @@ class RefusedChangesTest {
     @Test
     void a_read_from_before_a_purge_is_not_written_back() {
         GetOutcome.Read old = read();
-        disk.apply(new Mutation.Purge(
-                partition, PurgeFence.of(9), List.of(new KeyDigest(KEY, StateDigest.of(old.replicaState())))));
+        purge(new KeyDigest(KEY, StateDigest.of(old.replicaState())));
 
         assertChangesNothing(increment("late", 1).withFound(old), old);
+    }
+
+    @Test
+    void a_purge_of_other_keys_does_not_outdate_a_read() {
+        GetOutcome.Read old = read();
+        purge();
+
+        assertThat(List.of(
+                        nodes.send(self, increment("late", 1).withFound(old)),
+                        nodes.sendRenewal(self, KEY, old, RequestOptions.DEFAULT.withTtlSeconds(60))))
+                .map(nodes.puts::get)
+                .hasOnlyElementsOfType(PutOutcome.Written.class);
+        assertThat(read().latestValue().text()).isEqualTo("{\"n\":2}");
     }
 
     @ParameterizedTest
@@ -111,6 +123,13 @@ class RefusedChangesTest {
         nodes.pause(2_000);
 
         assertChangesNothing(increment("late", 1), old);
+    }
+
+    private void purge(KeyDigest... keys) {
+        disk.apply(new Mutation.PromiseFence(partition, PurgeFence.of(9)));
+        disk.apply(new Mutation.Purge(partition, PurgeFence.of(9), List.of(keys)));
+        nodes.start(self);
+        nodes.bucket(KEY.bucket(), ConflictPolicy.MERGE);
     }
 
     private void assertChangesNothing(PutCommand write, GetOutcome.Read renewed) {
