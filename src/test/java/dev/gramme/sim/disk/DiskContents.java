@@ -84,12 +84,9 @@ public final class DiskContents {
             case Mutation.DropPendingUpdate update -> partition.outbox.remove(update.entry());
             case Mutation.Barrier ignored -> {}
             case Mutation.Purge purge -> {
-                for (KeyDigest purged : purge.keys()) {
-                    VersionSet state = partition.states.get(purged.key());
-                    if (state != null && StateDigest.of(state) == purged.digest()) {
-                        partition.states.remove(purged.key());
-                        states.remove(purged.key());
-                    }
+                for (Key key : purgedBy(purge).keySet()) {
+                    partition.states.remove(key);
+                    states.remove(key);
                 }
                 partition.purgedFence = PurgeFence.max(partition.purgedFence, purge.purgedFence());
             }
@@ -101,6 +98,18 @@ public final class DiskContents {
             case Mutation.SetHint set -> set(new Hint(set.partition(), set.key(), set.owner(), set.state()));
             case Mutation.DropHint drop -> dropHint(partition, drop.key(), drop.owner());
         }
+    }
+
+    /** Returns the states that a purge would remove: the listed ones that have not changed. */
+    Map<Key, VersionSet> purgedBy(Mutation.Purge purge) {
+        Map<Key, VersionSet> purged = new HashMap<>();
+        for (KeyDigest listed : purge.keys()) {
+            VersionSet state = partition(purge.partition()).get(listed.key());
+            if (state != null && StateDigest.of(state) == listed.digest()) {
+                purged.put(listed.key(), state);
+            }
+        }
+        return purged;
     }
 
     private void dropStates(Partition partition, PurgeFence purgedFence) {

@@ -49,6 +49,9 @@ public final class SimDisk {
     private DiskContents durable = new DiskContents();
     private DiskContents visible = new DiskContents();
     private DiskContents snapshot = new DiskContents();
+    /** The writes whose states this disk has purged since its snapshot. It knows of them only by its purge fences. */
+    private final Map<Key, CausalContext> purgedSinceSnapshot = new HashMap<>();
+
     private SavedDiskEpochs epochs = SavedDiskEpochs.NONE;
     private SavedDiskEpochs snapshotMarks = SavedDiskEpochs.NONE;
     private Optional<LastAttempt> attempt = Optional.empty();
@@ -146,7 +149,8 @@ public final class SimDisk {
     }
 
     /**
-     * Returns the keys that {@link #rollBack} changes, and their writes.
+     * Returns the keys that {@link #rollBack} changes, and their writes. A key that was written and purged since the
+     * snapshot is among them: the disk forgets the purge, and accepts the deleted value again from any older copy.
      *
      * @param purged the writes of a key whose tombstones were purged, which a snapshot may bring back
      */
@@ -158,6 +162,7 @@ public final class SimDisk {
         durable.addContexts(partition -> true, held);
         visible.addContexts(partition -> true, held);
         held.keySet().removeIf(key -> durable.hasSame(key, snapshot) && visible.hasSame(key, snapshot));
+        purgedSinceSnapshot.forEach((key, context) -> held.merge(key, context, CausalContext::join));
         return new Holdings(held, kept);
     }
 
@@ -432,7 +437,7 @@ public final class SimDisk {
                 batch.forEach(a -> a.broken().run());
                 return;
             }
-            batch.forEach(a -> a.mutations().forEach(durable::apply));
+            batch.forEach(a -> a.mutations().forEach(this::makeDurable));
             fsyncs++;
             batch.forEach(a -> a.durable().run());
             if (fsyncing) {
@@ -441,12 +446,20 @@ public final class SimDisk {
         });
     }
 
+    private void makeDurable(Mutation mutation) {
+        if (mutation instanceof Mutation.Purge purge) {
+            durable.purgedBy(purge)
+                    .forEach((key, state) -> purgedSinceSnapshot.merge(key, state.context(), CausalContext::join));
+        }
+        durable.apply(mutation);
+    }
+
     /** Ends the process without warning. A random prefix of the unsynced entries survives. */
     public void crash() {
         bootId++;
         int survivors = random.below(unsynced.size() + 1);
         for (int i = 0; i < survivors; i++) {
-            unsynced.remove().mutations().forEach(durable::apply);
+            unsynced.remove().mutations().forEach(this::makeDurable);
         }
         reopen();
     }
@@ -472,6 +485,7 @@ public final class SimDisk {
         epochs = SavedDiskEpochs.NONE;
         attempt = Optional.empty();
         durable = new DiskContents();
+        purgedSinceSnapshot.clear();
         corruptStates.clear();
         incompletePartitions = new SimIncompletePartitions();
         reopen();
@@ -481,6 +495,7 @@ public final class SimDisk {
     public void takeSnapshot() {
         snapshotMarks = epochs;
         snapshot = durable.copy();
+        purgedSinceSnapshot.clear();
         snapshotIncompletePartitions = incompletePartitions.copy();
     }
 
@@ -493,6 +508,7 @@ public final class SimDisk {
     public void rollBack() {
         epochs = snapshotMarks;
         durable = snapshot.copy();
+        purgedSinceSnapshot.clear();
         corruptStates.clear();
         incompletePartitions = snapshotIncompletePartitions.copy();
         reopen();
