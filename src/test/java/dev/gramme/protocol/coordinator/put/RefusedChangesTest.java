@@ -93,6 +93,18 @@ class RefusedChangesTest {
     }
 
     @Test
+    void a_read_from_before_a_purge_adds_nothing_to_a_new_document_that_covers_it() {
+        GetOutcome.Read old = read();
+        purge(new KeyDigest(KEY, StateDigest.of(old.replicaState())));
+        nodes.send(self, increment("anew", 10));
+
+        nodes.sendRenewal(self, KEY, old, RequestOptions.DEFAULT.withTtlSeconds(60));
+        nodes.send(self, increment("late", 100).withFound(old));
+
+        assertThat(read().latestValue().text()).isEqualTo("{\"n\":110}");
+    }
+
+    @Test
     void a_purge_of_other_keys_does_not_outdate_a_read() {
         GetOutcome.Read old = read();
         purge();

@@ -126,7 +126,7 @@ final class ModelRequests {
             Get get = each.getValue();
             VersionSet merged = VersionSet.EMPTY;
             int counted = 0;
-            long oldest = get.fence;
+            long oldest = node.model.holds(Rule.OLD_ANSWERS_DO_NOT_COUNT) ? Long.MAX_VALUE : get.fence;
             for (ModelMessage.GetReply reply : get.replies.values()) {
                 if (reply.fence() >= get.purgedFence || !node.model.holds(Rule.OLD_ANSWERS_DO_NOT_COUNT)) {
                     merged = merged.merge(reply.state());

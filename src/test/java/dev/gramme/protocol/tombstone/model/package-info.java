@@ -14,7 +14,7 @@
  * <h2>Fences</h2>
  *
  * <p>Each member has a <em>current fence</em> for the partition. A request carries the fence under which it began; a
- * read, the lowest of its own fence and those of the answers that it uses. An owner's <em>purged fence</em> is that of
+ * read, the lowest fence among the answers that it uses. An owner's <em>purged fence</em> is that of
  * the last purge it carried out. A member's <em>promised fence</em> is on its disk before any other member hears of it.
  * It says: apart from what this node holds as an owner, nothing here is older. Hints are delivered under the promised
  * fence.
