@@ -28,6 +28,9 @@ final class ShardReader {
     private @Nullable Position position;
     private @Nullable NodeProcess process;
 
+    /** Whether to go on at the end of the shard. Its start may lie before the expired pages if the clocks went back. */
+    private boolean hasExpired;
+
     /** The number of the only request whose answer counts. */
     private int request;
 
@@ -63,7 +66,9 @@ final class ShardReader {
         long askedNanos = cluster.timeline().nowNanos();
         int limit = random.chance(0.2) ? 1 + random.below(3) : ChangeStreams.MAX_LIMIT;
         cluster.node(asked.node()).run(asked, () -> {
-            if (from == null) {
+            if (from == null && hasExpired) {
+                asked.streams().end(shard, outcome -> answered(number, askedNanos, outcome));
+            } else if (from == null) {
                 asked.streams().start(shard, Reservation.UNCOUNTED, outcome -> answered(number, askedNanos, outcome));
             } else {
                 asked.streams()
@@ -86,6 +91,11 @@ final class ShardReader {
             return;
         }
         if (outcome instanceof ChangesOutcome.Found(List<ChangesOutcome.Event> events, Position next, boolean isEnd)) {
+            if (position == null && hasExpired) {
+                checker.resumed(shard, askedNanos);
+            } else if (position == null) {
+                checker.began(next);
+            }
             events.forEach(event -> checker.received(event, askedNanos));
             if (isEnd) {
                 checker.reachedEnd(shard);
@@ -98,7 +108,7 @@ final class ShardReader {
             }
             position = earlier.getLast();
         } else if (outcome instanceof ChangesOutcome.Gone gone) {
-            checker.gone(shard, gone);
+            hasExpired = checker.gone(shard, gone);
             position = null;
             earlier.clear();
         }

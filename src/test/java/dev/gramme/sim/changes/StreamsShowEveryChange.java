@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks what the readers of one stream get:
@@ -51,6 +52,8 @@ import java.util.stream.Stream;
  *   <li>An ended history has each write that was acknowledged before its end, and all its shards close.
  *   <li>After the loss of a head, only this holds: a reader misses no write without being told.
  * </ul>
+ *
+ * <p>Events expire if most clocks jump ahead by a day. That excuses only what a reader has then had to skip.
  */
 public final class StreamsShowEveryChange {
     private static final long LIMIT_NANOS = 40 * Timeline.SECOND;
@@ -64,10 +67,14 @@ public final class StreamsShowEveryChange {
 
     private record Seen(Key key, Object change) {}
 
+    /** Writes that were sent up to this time may be missing from a shard's events. */
+    private record Gap(long untilNanos, Excuse excuse) {}
+
     private final SimCluster cluster;
     private final String bucket;
     private final boolean isStrong;
     private final boolean isHistory;
+    private final int shardCount;
 
     private final SortedMap<Key, List<Acknowledged>> writes = new TreeMap<>();
     private final Map<Position, Seen> seen = new HashMap<>();
@@ -79,13 +86,22 @@ public final class StreamsShowEveryChange {
     private final Set<Shard> closed = new HashSet<>();
 
     /** The keys whose copies differed in the latest comparison, with an excuse. */
-    private final Set<Key> excusedCopies = new HashSet<>();
+    private final Map<Key, Excuse> excusedCopies = new HashMap<>();
 
     /** The keys of the final comparison: those for which neither they nor their shards have lost votes. */
     private final Set<Key> compared = new TreeSet<>();
 
     /** The writes that a history lacked in the latest comparison, because its shard had lost their events. */
-    private final Set<Acknowledged> excusedWrites = new HashSet<>();
+    private final Map<Acknowledged, Excuse> excusedWrites = new HashMap<>();
+
+    /** By the number of a shard. */
+    private final Map<Integer, Gap> gaps = new HashMap<>();
+
+    /** The keys that have had no event since their reader skipped expired ones. */
+    private final Map<Key, Excuse> skippedKeys = new HashMap<>();
+
+    /** When a shard's reader asked for the position {@code now}. It needs no page that was copied earlier. */
+    private final Map<Shard, Long> resumedNanos = new HashMap<>();
 
     private final Backlog backlog = new Backlog();
 
@@ -97,15 +113,12 @@ public final class StreamsShowEveryChange {
     private boolean isHeadLost;
     private int refusals;
 
-    /** By the number of a shard: writes that were sent before this time may be missing. */
-    private final long[] excusedNanos;
-
     StreamsShowEveryChange(SimCluster cluster, ConflictPolicy policy, ChangeStream stream) {
         this.cluster = cluster;
         this.bucket = Bucket.streamed(policy);
         this.isStrong = policy == ConflictPolicy.STRONG;
         this.isHistory = stream.isHistory();
-        this.excusedNanos = new long[stream.shards()];
+        this.shardCount = stream.shards();
     }
 
     void follows(Shard shard) {
@@ -137,7 +150,7 @@ public final class StreamsShowEveryChange {
 
     /** The shard's readers have been told of the loss, or nothing can tell them ({@code changes.md}). */
     void excuseWritesSoFar(Shard shard) {
-        excusedNanos[shard.number()] = cluster.timeline().nowNanos();
+        gaps.put(shard.number(), new Gap(cluster.timeline().nowNanos(), Excuse.COPIES_LOST));
     }
 
     void streamEnds(int count) {
@@ -149,17 +162,64 @@ public final class StreamsShowEveryChange {
         closed.add(shard);
     }
 
-    void gone(Shard shard, ChangesOutcome.Gone gone) {
+    /** A reader has asked for the start of its shard, which lies behind the pages that seem a day old. */
+    void began(Position start) {
+        resumedNanos.remove(start.shard());
+        if (start.page() > 1 && excuseForExpirySince(0) instanceof Excuse excuse) {
+            skipExpired(start.shard(), excuse);
+        }
+    }
+
+    /** A reader whose position had expired has asked for the position {@code now}. */
+    void resumed(Shard shard, long askedNanos) {
+        skipExpired(shard, Objects.requireNonNull(excuseForExpiry(shard)));
+        resumedNanos.put(shard, askedNanos);
+    }
+
+    private void skipExpired(Shard shard, Excuse excuse) {
+        gaps.put(shard.number(), new Gap(cluster.timeline().nowNanos(), excuse));
+        writes.keySet().stream()
+                .filter(key -> shardOf(key) == shard.number())
+                .forEach(key -> skippedKeys.put(key, excuse));
+    }
+
+    /** Returns why a page that the shard's reader needs, or the whole ended stream, may have expired. */
+    private @Nullable Excuse excuseForExpiry(Shard shard) {
+        return excuseForExpirySince(Math.min(resumedNanos.getOrDefault(shard, 0L), endNanos));
+    }
+
+    private @Nullable Excuse excuseForExpirySince(long nanos) {
+        return cluster.history()
+                .times()
+                .excuseForExpiry(
+                        ChangeStream.KEPT_SECONDS * 1_000L,
+                        nanos,
+                        cluster.timeline().nowNanos());
+    }
+
+    /** Returns whether the position may have expired. */
+    boolean gone(Shard shard, ChangesOutcome.Gone gone) {
+        if (excuseForExpiry(shard) instanceof Excuse excuse) {
+            cluster.history().tally().excused(getClass(), excuse);
+            skipExpired(shard, excuse);
+            if (shardsToClose > 0 && excuseForExpirySince(endNanos) != null) {
+                // The bucket may no longer list the ended stream, and then nobody can read its last page.
+                closed.add(shard);
+            }
+            return true;
+        }
         if (isHeadLost && ++refusals <= MAX_REFUSALS) {
             excuseWritesSoFar(shard);
         } else if (judges(key -> isPageOf(shard, key))) {
             findings.add("a reader was told that " + gone.detail());
         }
+        return false;
     }
 
     void received(ChangesOutcome.Event event, long askedNanos) {
         GetOutcome.Read value = Objects.requireNonNull(event.value());
         copy.put(event.key(), value);
+        Excuse skipped = skippedKeys.remove(event.key());
         if (backlog.countDelivery(event.at())) {
             progressNanos = cluster.timeline().nowNanos();
         }
@@ -175,7 +235,7 @@ public final class StreamsShowEveryChange {
         if (before != null && !before.equals(now)) {
             findings.add(event.at().text() + " had " + before + ", and now has " + now);
         } else if (before == null && event.change() instanceof ValueChange change && judges(event.key()::equals)) {
-            extendChain(event.key(), change);
+            extendChain(event.key(), change, skipped);
         }
     }
 
@@ -204,13 +264,16 @@ public final class StreamsShowEveryChange {
         }
     }
 
-    private void extendChain(Key key, ValueChange change) {
+    /** @param skipped why the reader may have missed the key's previous change */
+    private void extendChain(Key key, ValueChange change, @Nullable Excuse skipped) {
         Version last = endOfChain.put(key, change.after());
         boolean wasEmpty = last == null || last.content().tombstone();
         boolean follows = wasEmpty
                 ? change.before().content().tombstone()
                 : change.before().equals(last);
-        if (!follows && !isHeadLost) {
+        if (!follows && skipped != null) {
+            cluster.history().tally().excused(getClass(), skipped);
+        } else if (!follows && !isHeadLost) {
             findings.add("in the history of " + key + ", " + change + " follows " + last);
         }
         inChains.add(change.after().content().idempotencyKey());
@@ -223,8 +286,12 @@ public final class StreamsShowEveryChange {
                 .judges(getClass(), cluster.history().losses().excuseForStrongKeys(needed));
     }
 
+    private int shardOf(Key key) {
+        return cluster.partitionOf(key) % shardCount;
+    }
+
     private boolean isOfShardOf(Key written, Key page) {
-        int number = cluster.partitionOf(written) % excusedNanos.length;
+        int number = shardOf(written);
         return shards.stream().anyMatch(shard -> shard.number() == number && isPageOf(shard, page));
     }
 
@@ -268,8 +335,8 @@ public final class StreamsShowEveryChange {
                 && findings.isEmpty()
                 && cluster.timeline().nowNanos() < progressNanos + LIMIT_NANOS);
         findings.addAll(differences);
-        excusedCopies.forEach(key -> cluster.history().tally().excused(getClass(), Excuse.COPIES_LOST));
-        excusedWrites.forEach(write -> cluster.history().tally().excused(getClass(), Excuse.COPIES_LOST));
+        excusedCopies.values().forEach(excuse -> cluster.history().tally().excused(getClass(), excuse));
+        excusedWrites.values().forEach(excuse -> cluster.history().tally().excused(getClass(), excuse));
         return findings;
     }
 
@@ -325,8 +392,10 @@ public final class StreamsShowEveryChange {
         }
         boolean hasAllWrites = !isHeadLost && shardsToClose == 0;
         if (hasAllWrites && !contents(copied).equals(contents(read))) {
-            if (isExcused(key, copied, read)) {
-                excusedCopies.add(key);
+            if (skippedKeys.get(key) instanceof Excuse skipped) {
+                excusedCopies.put(key, skipped);
+            } else if (isExcused(key, copied, read)) {
+                excusedCopies.put(key, Excuse.COPIES_LOST);
             } else {
                 differences.add(
                         "the copy of " + key + " has " + copied.versions() + ", and the bucket " + read.versions());
@@ -334,10 +403,10 @@ public final class StreamsShowEveryChange {
         }
         for (Acknowledged write : writesOf(key)) {
             if (isHistory && write.nanos < endNanos && !write.isDelete && !inChains.contains(write.name)) {
-                if (write.sentNanos > excusedNanos[cluster.partitionOf(key) % excusedNanos.length]) {
-                    differences.add("the history of " + key + " lacks " + write);
+                if (gaps.get(shardOf(key)) instanceof Gap gap && write.sentNanos <= gap.untilNanos) {
+                    excusedWrites.put(write, gap.excuse);
                 } else {
-                    excusedWrites.add(write);
+                    differences.add("the history of " + key + " lacks " + write);
                 }
             }
         }

@@ -145,6 +145,28 @@ public final class NodeTimes {
         return errorMillis > 0 && gapNanos / Timeline.MILLI <= errorMillis + ROUNDING_MILLIS;
     }
 
+    /**
+     * Returns why a value with this TTL may have expired early, if it was written and read in this period: a confirmed
+     * time was that far ahead of an earlier one. Returns null if there were no such times, or both had to be right.
+     */
+    public @Nullable Excuse excuseForExpiry(long ttlMillis, long fromNanos, long toNanos) {
+        List<Period> confirmed = periods.stream()
+                .filter(each -> each.fromNanos <= toNanos && each.untilNanos >= fromNanos && each.sample.isConfirmed())
+                .toList();
+        for (Period written : confirmed) {
+            for (Period read : confirmed) {
+                Excuse excuse = read.sample.excuse != null ? read.sample.excuse : written.sample.excuse;
+                if (excuse != null
+                        && written.fromNanos < read.untilNanos
+                        && read.sample.aheadMillis - written.sample.latestAheadMillis
+                                >= ttlMillis - (toNanos - fromNanos) / Timeline.MILLI) {
+                    return excuse;
+                }
+            }
+        }
+        return null;
+    }
+
     /** Returns why some node's time may have been far off in this period; null if all had to be right. */
     public @Nullable Excuse excuse(long fromNanos, long toNanos) {
         return during(null, fromNanos, toNanos)
