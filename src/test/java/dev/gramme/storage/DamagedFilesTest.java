@@ -293,6 +293,30 @@ class DamagedFilesTest {
     }
 
     @Test
+    void the_outbox_reports_once_that_its_file_was_missing_or_damaged() throws IOException {
+        Path directory = temporary.resolve("lost-outbox");
+        Path file = directory.resolve("hints.mv");
+        Mutation update = new Mutation.SetPendingUpdate(1, Fixture.key(1), state(1, "entry"));
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            persistNow(storage, update);
+            assertFalse(storage.outboxStore().takeLoss());
+        }
+        Files.delete(file);
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            assertTrue(storage.outboxStore().takeLoss());
+            assertFalse(storage.outboxStore().takeLoss());
+            persistNow(storage, update);
+        }
+        Files.write(file, new byte[0]);
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            assertTrue(storage.outboxStore().takeLoss());
+        }
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            assertFalse(storage.outboxStore().takeLoss());
+        }
+    }
+
+    @Test
     void a_node_that_finds_damaged_hints_at_its_start_counts_none() throws IOException {
         Path directory = temporary.resolve("hints");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {

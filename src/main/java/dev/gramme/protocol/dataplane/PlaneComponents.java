@@ -221,6 +221,7 @@ final class PlaneComponents {
                 self,
                 /* watchesRing= */ loop == 0,
                 incompletePartitions,
+                outboxStore,
                 exchanges.initiator()::takeRecovery,
                 topology);
         this.indexes = new IndexUpkeep(

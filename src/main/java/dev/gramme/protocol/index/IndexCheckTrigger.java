@@ -9,6 +9,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
+import dev.gramme.protocol.outbox.OutboxStore;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -17,8 +18,9 @@ import java.util.stream.IntStream;
  * Entries lie apart from their values, so a loss in one partition may leave wrong entries in any other.
  *
  * <p>A check is due when this node has rebuilt its last partition, when a loss is accepted, and when a ring change ends
- * or is cancelled, because former owners drop their outboxes. A crash in the moment before the catalogue has the
- * request leaves the work to the routine check.
+ * or is cancelled, because former owners drop their outboxes. It is also due when this node has lost its outbox: only
+ * that would have removed the entries of a state that no other owner had. A crash before the catalogue has the request
+ * leaves the work to the routine check.
  *
  * <p>Members with an older version can't take a request, and the upgrade restarts the node that waits to make one. So a
  * check is also due when the last of them is upgraded.
@@ -34,6 +36,7 @@ public final class IndexCheckTrigger {
     private final NodeId self;
     private final boolean watchesRing;
     private final IncompletePartitions incomplete;
+    private final OutboxStore outbox;
     private final BooleanSupplier hasRecovered;
     private Topology topology;
     private boolean isDue;
@@ -48,11 +51,13 @@ public final class IndexCheckTrigger {
             NodeId self,
             boolean watchesRing,
             IncompletePartitions incomplete,
+            OutboxStore outbox,
             BooleanSupplier hasRecovered,
             Topology topology) {
         this.self = self;
         this.watchesRing = watchesRing;
         this.incomplete = incomplete;
+        this.outbox = outbox;
         this.hasRecovered = hasRecovered;
         this.topology = topology;
     }
@@ -79,6 +84,7 @@ public final class IndexCheckTrigger {
         // This loop has recovered a partition. If another one of the node is still incomplete, a check would come too
         // early, and the loop that recovers the last one will request it.
         isDue |= hasRecovered.getAsBoolean() && isNodeComplete();
+        isDue |= outbox.takeLoss();
         if (hasHintedEntries && event.nanos() - quietNanos >= 0) {
             hasHintedEntries = false;
             isDue = true;

@@ -45,12 +45,12 @@
  * <h2>Passes</h2>
  *
  * <p>The argument fails for an owner that never gets the final state, if no other owner corrects its last update: it
- * loses its disk, is removed, or gives the partition away, also because its join is cancelled. So the first owner of
- * each partition makes a {@linkplain Pass pass} {@linkplain RoutineChecks regularly}, after
- * {@linkplain IndexCheckTrigger each such event}, and when an operator asks for a repair. It adds all entries of its
- * values to the outbox again, and asks the owners of the values whether the entries in its partition are still correct.
- * The first pass builds a new index. Its {@linkplain PassMarkers marker} is stored in the partition itself, so all
- * owners see it, and the index is built when all partitions have one.
+ * loses its disk, is removed, or gives the partition away, also because its join is cancelled. It also fails for an
+ * owner that loses its outbox. So the first owner of each partition makes a {@linkplain Pass pass}
+ * {@linkplain RoutineChecks regularly}, after {@linkplain IndexCheckTrigger each such event}, and when an operator asks
+ * for a repair. It adds all entries of its values to the outbox again, and asks the owners of the values whether the
+ * entries in its partition are still correct. The first pass builds a new index. Its {@linkplain PassMarkers marker} is
+ * stored in the partition itself, so all owners see it, and the index is built when all partitions have one.
  *
  * <p>A pass also removes the entries of dropped indexes. An unknown index counts as dropped only if the bucket's
  * indexes were set after its creation. A merge of concurrent changes can drop a newer one, so a node that finds such

@@ -35,4 +35,10 @@ public interface OutboxStore {
 
     /** The number of pending updates in all partitions. From any thread. */
     long count();
+
+    /**
+     * Whether pending updates may have been lost with a damaged or missing file since the last call. Any data loop may
+     * call this, and only one learns of each loss.
+     */
+    boolean takeLoss();
 }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The file of hints. A checkpoint moves recent hints here from memory, and creates the file when it is first needed. A
  * damaged file is quarantined, and replaced by an empty one. Read repair and anti-entropy make up for the lost hints,
- * except for writes that no owner has.
+ * except for writes that no owner has, and an index check makes up for the lost outbox.
  *
  * <p>The checkpoint file names this file's valid version, and a start after a crash opens that version. Any thread
  * may read; this object's lock guards opening, writing and closing.
@@ -63,6 +64,7 @@ public final class HintFile {
     private final Lock turns = new ReentrantLock(/* fair= */ true);
 
     private final RewriteRoom rewriteRoom = new RewriteRoom();
+    private final AtomicBoolean wasLost = new AtomicBoolean();
     private volatile long liveBytes;
     private volatile long rows;
 
@@ -79,8 +81,18 @@ public final class HintFile {
         boolean isMissing = validVersion != null && Files.notExists(path);
         this.validVersion = isMissing ? null : validVersion;
         if (isMissing) {
-            onDamage.accept("the file " + path + " is missing");
+            lost("the file " + path + " is missing");
         }
+    }
+
+    private void lost(String sentence) {
+        wasLost.set(true);
+        onDamage.accept(sentence);
+    }
+
+    /** Whether the file was found missing, or was quarantined, since the last call. Never waits. */
+    boolean takeLoss() {
+        return wasLost.getAndSet(false);
     }
 
     /** Returns null if the key has no hint, or if there is no usable file. */
@@ -307,7 +319,7 @@ public final class HintFile {
         liveBytes = 0;
         rows = 0;
         context.unavailableFiles().forget(path);
-        onDamage.accept(broken.getMessage() + " (the file is " + outcome + ")");
+        lost(broken.getMessage() + " (the file is " + outcome + ")");
     }
 
     /** Writes these changes to the file, and fsyncs them. */

@@ -94,6 +94,11 @@ public final class HintStore implements Hints {
         return total;
     }
 
+    /** See {@link HintFile#takeLoss}. */
+    boolean takeLoss() {
+        return file.takeLoss();
+    }
+
     private void countFile() {
         boolean complete = file.forEachId(this::clearCounts, id -> {
             // Q never changes, so this node wrote no such id. It has no counter, and is skipped rather than failing the

@@ -50,4 +50,9 @@ public final class StoredOutbox implements OutboxStore {
     public long count() {
         return hints.total(NodeId.NOBODY);
     }
+
+    @Override
+    public boolean takeLoss() {
+        return hints.takeLoss();
+    }
 }

@@ -27,4 +27,9 @@ public record EmptyOutboxStore() implements OutboxStore {
     public long count() {
         return 0;
     }
+
+    @Override
+    public boolean takeLoss() {
+        return false;
+    }
 }

@@ -51,6 +51,11 @@ public final class MemoryOutbox implements OutboxStore {
         return entries.size();
     }
 
+    @Override
+    public boolean takeLoss() {
+        return false;
+    }
+
     private TreeMap<Key, VersionSet> readable() {
         if (isUnreadable) {
             throw new StoreBrokenException("broken by the test");

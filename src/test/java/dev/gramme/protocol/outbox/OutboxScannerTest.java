@@ -52,6 +52,11 @@ class OutboxScannerTest {
         public long count() {
             return stored.size();
         }
+
+        @Override
+        public boolean takeLoss() {
+            return false;
+        }
     };
 
     private final OutboxScanner scanner = new OutboxScanner(store, LoopPartitions.ALL, 8);

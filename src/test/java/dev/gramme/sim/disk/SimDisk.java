@@ -72,6 +72,7 @@ public final class SimDisk {
     private boolean full;
     private boolean knownFull;
     private boolean breaksAtNextFsync;
+    private boolean hasLostHints;
     private long slowdown = 1;
     private long stalledUntilNanos;
     private long lagsUntilNanos;
@@ -565,9 +566,17 @@ public final class SimDisk {
         reopen();
     }
 
+    /** Loses the hint file, which also holds the outbox. Like the real storage, the next process notices it. */
     public void dropAllHints() {
         durable.dropAllHints();
+        hasLostHints = true;
         reopen();
+    }
+
+    boolean takeLossOfHints() {
+        boolean result = hasLostHints;
+        hasLostHints = false;
+        return result;
     }
 
     private void reopen() {

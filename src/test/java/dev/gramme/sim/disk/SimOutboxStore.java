@@ -41,4 +41,9 @@ public record SimOutboxStore(SimDisk disk) implements OutboxStore {
     public long count() {
         return disk.visible().pendingUpdateCount();
     }
+
+    @Override
+    public boolean takeLoss() {
+        return disk.takeLossOfHints();
+    }
 }

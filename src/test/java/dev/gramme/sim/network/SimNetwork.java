@@ -108,7 +108,7 @@ public final class SimNetwork {
 
     private ToLongBiFunction<NodeId, NodeId> distanceNanos = (from, to) -> 0;
     private BiPredicate<NodeId, NodeId> losesVersions = (from, to) -> false;
-    private BiPredicate<NodeId, Message.KeyRequest> losesRequests = (to, request) -> false;
+    private BiPredicate<NodeId, Message> losesMessages = (to, message) -> false;
 
     public SimNetwork(Timeline timeline, Trace trace, Randomness random) {
         this.timeline = timeline;
@@ -144,9 +144,14 @@ public final class SimNetwork {
         losesVersions = links;
     }
 
-    /** Selects requests that are lost, by their receivers. */
+    /** Selects messages that are lost, by their receivers. */
+    public void loseMessages(BiPredicate<NodeId, Message> lost) {
+        losesMessages = lost;
+    }
+
+    /** As {@link #loseMessages}, for requests about a key. */
     public void loseRequests(BiPredicate<NodeId, Message.KeyRequest> lost) {
-        losesRequests = lost;
+        loseMessages((to, message) -> message instanceof Message.KeyRequest request && lost.test(to, request));
     }
 
     /** Gives each link this bandwidth in each direction, for the rest of the run. */
@@ -252,7 +257,7 @@ public final class SimNetwork {
                 () -> from + " -> " + to + " " + message);
         if (random.chance(conditions.dropShare())
                 || silentCoordinators.loses(from, message)
-                || (message instanceof Message.KeyRequest request && losesRequests.test(to, request))
+                || losesMessages.test(to, message)
                 || (message instanceof Message.ReplicaPut && losesVersions.test(from, to))) {
             observer.sent(from, to, message, Observer.LOST);
             return;

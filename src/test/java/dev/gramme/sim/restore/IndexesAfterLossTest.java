@@ -12,6 +12,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.sim.cluster.RareCase;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
@@ -21,9 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** All owners lose a partition, with some values and with the index entries of others. Nobody asks for a repair. */
+/** The nodes lose files, which leaves index entries wrong. Nobody asks for a repair. */
 class IndexesAfterLossTest {
     private static final String BUCKET = "people";
     private static final int VALUES = 48;
@@ -32,10 +34,14 @@ class IndexesAfterLossTest {
     private final SimCluster cluster = SimCluster.forVolumes(dice, 3, 2, Tampering.NONE);
     private final DrivenCluster client = new DrivenCluster(cluster, dice, this::pass);
 
-    @Test
-    void the_index_lists_exactly_the_surviving_values_once_the_loss_is_accepted() {
+    @BeforeEach
+    void createIndex() {
         pass(3_000);
         client.set(BucketProperties.defaults(BUCKET, 2).with(Indexes.of(List.of(Index.of("town", List.of("/town"))))));
+    }
+
+    @Test
+    void the_index_lists_exactly_the_surviving_values_once_the_loss_is_accepted() {
         IntStream.range(0, VALUES).forEach(this::write);
         pass(3_000);
         assertThat(indexedValues()).hasSize(VALUES);
@@ -53,6 +59,20 @@ class IndexesAfterLossTest {
                 owners(partition).getFirst().disk().incompletePartitions().acceptLoss(partition));
         pass(20_000);
         assertThat(indexedValues()).containsExactlyInAnyOrderElementsOf(surviving);
+    }
+
+    @Test
+    void a_check_makes_up_for_the_updates_in_lost_hint_files() {
+        pass(10_000);
+        cluster.network().loseMessages((to, message) -> message instanceof IndexRequest);
+        IntStream.range(0, VALUES).forEach(this::write);
+
+        cluster.nodes().forEach(SimNode::loseHints);
+        cluster.network().loseMessages((to, message) -> false);
+        cluster.nodes().forEach(SimNode::start);
+        pass(20_000);
+
+        assertThat(indexedValues()).hasSize(VALUES);
     }
 
     private void pass(long millis) {
