@@ -147,6 +147,12 @@
  *   <li><b>A missed purge without witnesses.</b> If two owners go back to before a purge, or one of only two while the
  *       other restarts, they keep their data, including values that were deleted since. So do a sole owner that has
  *       forgotten a purge, and the nodes that ask it.
+ *   <li><b>A change of a document before the node hears of a missed purge.</b> A restored member coordinates writes
+ *       without waiting for the owners' fences. If it changes a purged document, the new version contains its old copy,
+ *       which may be a hint. That version is of this boot, so the quarantine keeps it, and the deleted fields return.
+ *       Dropping it could lose an acknowledged write. The old fields can't be taken out either: the node does not know
+ *       which keys were purged, and in any other document, that would delete them. And waiting for the fences would
+ *       stop every node that restarts while it is cut off, because it can't tell whether its disk was restored.
  *   <li><b>Hints of a removed node.</b> A node that was removed by force, or cut off during its removal, may still keep
  *       hints. Owners refuse them after a purge.
  *   <li><b>A disk restored under a running node.</b> If the node restarts before it hears of a purge, it can't tell
