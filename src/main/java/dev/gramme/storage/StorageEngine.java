@@ -129,6 +129,7 @@ final class StorageEngine {
                         start.logEnd(),
                         replay)
                 .recover(needed.first());
+        stores.states().replayEnded();
         if (!result.damage().isEmpty()) {
             // All partitions share the log, so the lost frames may have had writes to any of them.
             stores.incomplete().markAllDamaged();

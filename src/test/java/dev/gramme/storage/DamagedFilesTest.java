@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.document.GrowingDocument;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
@@ -26,6 +27,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
@@ -49,6 +51,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,6 +61,7 @@ class DamagedFilesTest {
 
     private static final int TREES = 300;
     private static final int TREE_KEYS = 600;
+    private static final Mutation PROMISE = new Mutation.PromiseFence(1, PurgeFence.of(5));
 
     @TempDir
     Path temporary;
@@ -194,6 +198,14 @@ class DamagedFilesTest {
     }
 
     private static void rollBackBeyondPurge(Path directory) throws IOException {
+        rollBackBeyondDelete(directory, storage -> {
+            KeyDigest tombstone = new KeyDigest(key(1), StateDigest.of(read(storage, 1)));
+            persistNow(storage, PROMISE);
+            persistNow(storage, new Mutation.Purge(1, PurgeFence.of(5), List.of(tombstone)));
+        });
+    }
+
+    private static void rollBackBeyondDelete(Path directory, Consumer<NodeStorage> afterDelete) throws IOException {
         Path file = directory.resolve("partitions").resolve("0001.mv");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             persistNow(storage, set(1, state(1, "deleted later")));
@@ -204,10 +216,7 @@ class DamagedFilesTest {
                     CausalContext.of(new long[] {1}, new long[] {1}), new Version(new Dot(1, 2), 8, Content.delete()));
             persistNow(storage, set(1, deleted));
             assertTrue(storage.checkpoint());
-            persistNow(storage, new Mutation.PromiseFence(1, PurgeFence.of(5)));
-            persistNow(
-                    storage,
-                    new Mutation.Purge(1, PurgeFence.of(5), List.of(new KeyDigest(key(1), StateDigest.of(deleted)))));
+            afterDelete.accept(storage);
         }
         Files.write(file, before);
     }
@@ -248,6 +257,38 @@ class DamagedFilesTest {
             assertTrue(storage.status().damage().getFirst().contains("has lost its end"));
             assertTrue(incomplete(storage).contains(1));
             assertEquals(PurgeFence.of(5), storage.store().purgedFence(1));
+        }
+    }
+
+    /** The other owners purge on the strength of the promise, even if this node never hears of the round again. */
+    @Test
+    void a_file_that_lost_its_end_brings_no_value_back_after_a_mere_promise() throws IOException {
+        Path directory = temporary.resolve("promised");
+        rollBackBeyondDelete(directory, storage -> persistNow(storage, PROMISE));
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            assertThrows(StoreBrokenException.class, () -> read(storage, 1));
+            assertEquals(VersionSet.EMPTY, read(storage, 1));
+            assertTrue(incomplete(storage).contains(1));
+        }
+    }
+
+    @Test
+    void a_file_that_lost_its_end_brings_no_value_back_if_the_replay_opens_it_before_the_promise() throws IOException {
+        Path directory = temporary.resolve("replayed");
+        VersionSet base = GrowingDocument.next(VersionSet.EMPTY, 1, 1_000);
+        VersionSet next = GrowingDocument.next(base, 2, 1_000);
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            persistNow(storage, set(9, base));
+        }
+        rollBackBeyondDelete(directory, storage -> {
+            // The replay reads the base of this delta from the file.
+            persistNow(storage, new Mutation.SetState(1, key(9), next, StateDeltas.between(base, next)));
+            persistNow(storage, PROMISE);
+            storage.crash();
+        });
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            assertEquals(VersionSet.EMPTY, read(storage, 1));
+            assertTrue(incomplete(storage).contains(1));
         }
     }
 

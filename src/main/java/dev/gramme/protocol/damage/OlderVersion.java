@@ -12,14 +12,15 @@ import org.jspecify.annotations.Nullable;
  * incomplete in any case. This decides whether the node goes on with that version, or quarantines the whole file.
  *
  * @param isTruncated whether the file is too short for the newer version. Otherwise that is still there, but corrupt
- * @param hasPurged whether this node has ever purged tombstones of the partition
+ * @param mayBePurged whether any owner may purge, or have purged, tombstones that the file has lost. This node's
+ *     promise of a fence is enough for that: the others then purge without it
  */
-public record OlderVersion(int partition, boolean isTruncated, boolean hasPurged) {
+public record OlderVersion(int partition, boolean isTruncated, boolean mayBePurged) {
     /**
      * Whether the node goes on with the older version. It never does if the newer one is corrupt: its data is still in
      * the file, where further writes would overwrite it, while a quarantine keeps it. If the file was truncated, the
      * older version may hold deleted values whose tombstones were purged since, and repair would spread them to other
-     * owners. So it is used only if nothing was ever purged, or if there is no other owner to rebuild it from: a
+     * owners. So it is used only if nothing can have been purged, or if there is no other owner to rebuild it from: a
      * quarantine would then leave the partition empty.
      *
      * @param saved the ring on this node's disk; null if there is none
@@ -27,7 +28,7 @@ public record OlderVersion(int partition, boolean isTruncated, boolean hasPurged
      */
     public boolean isUsable(NodeId self, @Nullable RingSnapshot saved, int firstReplicas) {
         boolean isOnlyReplica = saved == null ? firstReplicas == 1 : isOnlyOwner(self, saved);
-        return isTruncated && (!hasPurged || isOnlyReplica);
+        return isTruncated && (!mayBePurged || isOnlyReplica);
     }
 
     /** The owner in a proposed ring with N = 1 does not count, because it can get the data only from this node. */

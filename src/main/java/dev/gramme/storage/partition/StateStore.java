@@ -78,7 +78,6 @@ public final class StateStore implements ReplicaStore {
                 memtables,
                 partition -> new PartitionMemtable(
                         memory, checkpointFile.purgedFences().getOrDefault(partition, PurgeFence.NONE)));
-        files.hasPurged(partition -> !purgedFence(partition).isNone());
         this.reader = new LayeredReader(files, memtables);
         this.caches = new LoopCaches(settings, files.known(), memtables);
         this.promisedFences = new PromisedFences(memtables.length, checkpointFile.promisedFences());
@@ -375,6 +374,11 @@ public final class StateStore implements ReplicaStore {
     public long bytes(int partition) {
         return memtables[partition].bytes()
                 + (hidesFile(partition) ? 0 : files.known().bytes(partition));
+    }
+
+    /** Notes that the log is replayed, so that all fences are known. */
+    public void replayEnded() {
+        files.mayBePurged(p -> !promisedFence(p).isNone() || !purgedFence(p).isNone());
     }
 
     /** Reports files that readers need and that are missing. Opens none. */

@@ -21,8 +21,8 @@ class OlderVersionTest {
     @ParameterizedTest
     @CsvSource({"true, false, 3, true", "true, true, 3, false", "true, true, 1, true", "false, false, 1, false"})
     void a_truncated_file_may_undo_a_purge_only_if_it_is_the_only_replica(
-            boolean isTruncated, boolean hasPurged, int replicas, boolean isUsable) {
-        assertThat(new OlderVersion(0, isTruncated, hasPurged).isUsable(SELF, null, replicas))
+            boolean isTruncated, boolean mayBePurged, int replicas, boolean isUsable) {
+        assertThat(new OlderVersion(0, isTruncated, mayBePurged).isUsable(SELF, null, replicas))
                 .isEqualTo(isUsable);
     }
 

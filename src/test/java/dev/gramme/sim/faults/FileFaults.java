@@ -2,12 +2,14 @@ package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.damage.OlderVersion;
 import dev.gramme.sim.cluster.RareCase;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.disk.SimDisk;
 import dev.gramme.sim.disk.SimReadErrors;
 import dev.gramme.sim.engine.Randomness;
@@ -133,10 +135,9 @@ final class FileFaults {
 
     private boolean usesOlderVersion(SimNode node, int partition) {
         PersistedTopology saved = node.topologyFile().content();
-        OlderVersion found = new OlderVersion(
-                partition,
-                /* isTruncated= */ true,
-                !node.disk().durable().purgedFence(partition).isNone());
+        DiskContents durable = node.disk().durable();
+        PurgeFence fence = PurgeFence.max(durable.promisedFence(partition), durable.purgedFence(partition));
+        OlderVersion found = new OlderVersion(partition, /* isTruncated= */ true, !fence.isNone());
         return cluster.tampering()
                 .olderVersion(found)
                 .isUsable(

@@ -81,7 +81,7 @@ final class DiskMutants {
     record UsesVersionsFromBeforePurges() implements Tampering {
         @Override
         public OlderVersion olderVersion(OlderVersion found) {
-            return new OlderVersion(found.partition(), found.isTruncated(), /* hasPurged= */ false);
+            return new OlderVersion(found.partition(), found.isTruncated(), /* mayBePurged= */ false);
         }
     }
 

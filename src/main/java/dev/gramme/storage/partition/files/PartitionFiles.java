@@ -52,7 +52,9 @@ public final class PartitionFiles {
     /** The partitions whose files this process has created, and has not missed since. */
     private final Set<Integer> created = ConcurrentHashMap.newKeySet();
 
-    private volatile IntPredicate hasPurged = partition -> false;
+    /** Until the log is replayed, any partition may have a promise in the part that is still unread. */
+    private volatile IntPredicate mayBePurged = partition -> true;
+
     private volatile Runnable onChange = () -> {};
 
     /**
@@ -110,11 +112,11 @@ public final class PartitionFiles {
     }
 
     /**
-     * Sets how to tell whether tombstones of a partition were ever purged. If so, an older version of its file could
-     * bring deleted values back.
+     * Sets how to tell whether any owner may have purged tombstones of a partition. If so, an older version of its file
+     * could bring deleted values back.
      */
-    public void hasPurged(IntPredicate purged) {
-        hasPurged = purged;
+    public void mayBePurged(IntPredicate purged) {
+        mayBePurged = purged;
     }
 
     /** Calls {@code listener}, from now on, when a file was opened or has changed, so that a merge may be due. */
@@ -326,7 +328,7 @@ public final class PartitionFiles {
         OlderVersion older;
         boolean isUsable;
         try {
-            older = new OlderVersion(partition, file.endsBefore(validVersion), hasPurged.test(partition));
+            older = new OlderVersion(partition, file.endsBefore(validVersion), mayBePurged.test(partition));
             isUsable = older.isUsable(
                     context.settings().node(),
                     SavedRing.read(context.directory()),
