@@ -1,13 +1,17 @@
 package dev.gramme.sim.checks.history;
 
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Dot;
 import dev.gramme.sim.history.BulkDeletion;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.VersionLedger;
+import dev.gramme.sim.history.VersionLedger.KnownVersion;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * that a strict read at its beginning would have found. Values that expire are left out. So are those of nodes that
  * restarted or could not be reached, if the nodes' times were too far apart to date them. A delete may also be lost
  * when several disks are rolled back without a witness.
+ *
+ * <p>A retried write may have a second version, which only a cut-off node held when the keys were listed. That one is
+ * excused if the key had forgotten the write when it arrived, as in {@link SiblingsAreConcurrent}.
  */
 public final class BulkDeletesLeaveNothing implements Checker {
     @Override
@@ -46,7 +53,31 @@ public final class BulkDeletesLeaveNothing implements Checker {
         if (bulk.mayBeRolledBack(history)) {
             return Excuse.COPIES_LOST;
         }
-        return bulk.canDate(history.ledger().require(left), history) ? null : Excuse.ORDERED_BY_CLOCKS;
+        KnownVersion known = history.ledger().require(left);
+        return bulk.canDate(known, history) ? excuseForDuplicate(bulk, known, history) : Excuse.ORDERED_BY_CLOCKS;
+    }
+
+    /** Returns why a version that the listing could miss may outlast a replaced version of its write; else null. */
+    private static @Nullable Excuse excuseForDuplicate(BulkDeletion bulk, KnownVersion left, History history) {
+        VersionLedger ledger = history.ledger();
+        Write write = history.writes().get(left.write());
+        boolean hadToBeListed = write.attempts().stream()
+                .anyMatch(attempt -> attempt.outcome() instanceof PutOutcome.Written written
+                        && written.dot().equals(left.version().dot())
+                        && attempt.strict()
+                        && history.quorumsMeet(attempt, bulk.asReadOf(left.key())));
+        if (hadToBeListed) {
+            return null;
+        }
+        return history.writes().stream()
+                .filter(later -> !ledger.ofWrite(later.number()).isEmpty())
+                .map(Write::seen)
+                .filter(seen -> !seen.versions().get(left.number())
+                        && ledger.ofWrite(left.write()).stream()
+                                .anyMatch(twin -> seen.versions().get(twin.number())))
+                .flatMap(seen -> Stream.ofNullable(ledger.forgetting().excuseForSibling(left, write, seen)))
+                .findFirst()
+                .orElse(null);
     }
 
     /** Counts the key's values that had to go, and are gone. */
