@@ -2,6 +2,7 @@ package dev.gramme.sim.availability;
 
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
@@ -173,6 +174,13 @@ final class Hindrances {
             addIf(
                     disk.incompletePartitions().statusOf(partition) != ReplicaStatus.OK
                             || (!view.isDiskChecked() && !recoveries.mustBeConfirmed(node.id())),
+                    node,
+                    Excuse.COPY_INCOMPLETE);
+        }
+        if (!request.isPut() && request.isStrict()) {
+            Ring read = asked.view().ring();
+            addIf(
+                    read.owns(node.id(), partition) && recoveries.mayRepeatChangeTo(read, node),
                     node,
                     Excuse.COPY_INCOMPLETE);
         }

@@ -1,6 +1,9 @@
 package dev.gramme.sim.availability;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
@@ -117,6 +120,18 @@ public final class Recoveries {
                         .allMatch(other -> other.missedNews().hasMissedBucketSince(startedNanos));
         long returnedNanos = Math.max(absentNanos(node), cluster.undisturbedSinceNanos());
         return mayMatchNone && isWithin(returnedNanos, DETECTION_NANOS + CATALOGUE_NANOS + farNanos());
+    }
+
+    /**
+     * Whether the node has lost its progress in the change to a ring by which others already read, and is still copying
+     * its partitions again or has yet to hear of the change. It refuses strict reads by that ring until it is LOCKED.
+     */
+    boolean mayRepeatChangeTo(Ring read, SimNode node) {
+        Topology topology = node.process().topology();
+        return cluster.history().losses().hasLostData(node.id())
+                && topology.settled().version() < read.version()
+                && !(topology.phase() instanceof Phase phase && phase.isAtLeast(Phase.LOCKED))
+                && (topology.target() != null || !mustBeConfirmed(node.id()));
     }
 
     private boolean reachesMajority(NodeId node) {

@@ -1,9 +1,16 @@
 package dev.gramme.sim.availability;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.ControlEvent;
+import dev.gramme.protocol.controlplane.admin.ClusterCommand;
+import dev.gramme.protocol.controlplane.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.controlplane.admin.RingPlan;
+import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.cluster.Tampering;
@@ -11,8 +18,10 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
 import dev.gramme.sim.network.MissedNews;
 import dev.gramme.sim.scenario.Scenario;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class RecoveriesTest {
@@ -47,6 +56,45 @@ class RecoveriesTest {
         restartWhileBucketIsWithheldFrom(other);
         assertThat(starting.process().view().isCurrent()).isTrue();
         assertThat(recoveries.mayAwaitCatalogue(starting)).isFalse();
+    }
+
+    @Test
+    void a_node_that_loses_its_disk_late_in_a_ring_change_is_excused_until_it_has_locked_the_change_again() {
+        cluster.nodes().forEach(SimNode::start);
+        advance(3_000);
+        administer(Operator.weight(other.id(), 200));
+        RingPlan plan = requireNonNull(administer(new ClusterCommand.Plan()).plan());
+        starting.process().administer(new ClusterCommand.Commit(plan.id()), any -> {});
+        Ring next = plan.after();
+        advanceUntil(() -> other.process().topology().phase() == Phase.PREPARED);
+        assertThat(recoveries.mayRepeatChangeTo(next, other)).isFalse();
+
+        advanceUntil(() -> other.process().topology().phase() == Phase.LOCKED);
+        other.crash();
+        other.wipeDisk();
+        other.start();
+        advanceUntil(() -> other.process().topology().phase() == Phase.PREPARED);
+        assertThat(recoveries.mayRepeatChangeTo(next, other)).isTrue();
+        assertThat(recoveries.mayRepeatChangeTo(plan.before(), other)).isFalse();
+
+        advanceUntil(() -> other.process().topology().phase() == Phase.LOCKED);
+        assertThat(recoveries.mayRepeatChangeTo(next, other)).isFalse();
+    }
+
+    private ClusterCommandOutcome administer(ClusterCommand command) {
+        List<ClusterCommandOutcome> answers = new ArrayList<>();
+        starting.process().administer(command, answers::add);
+        advanceUntil(() -> !answers.isEmpty());
+        return answers.getFirst();
+    }
+
+    private void advanceUntil(BooleanSupplier condition) {
+        Timeline timeline = cluster.timeline();
+        long deadlineNanos = timeline.nowNanos() + 10 * Timeline.SECOND;
+        while (!condition.getAsBoolean() && timeline.nowNanos() < deadlineNanos) {
+            timeline.runUntil(timeline.nowNanos() + Timeline.MILLI / 200);
+        }
+        assertThat(condition.getAsBoolean()).isTrue();
     }
 
     private void restartWhileBucketIsWithheldFrom(SimNode uninformed) {
