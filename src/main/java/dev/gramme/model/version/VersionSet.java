@@ -494,6 +494,19 @@ public record VersionSet(
     }
 
     /**
+     * Returns the same siblings with a context that has no dots beyond {@code seen}, except those of the siblings and
+     * the earlier ones of their actors, which the version vector must cover. Not for the state of a strong key.
+     */
+    public VersionSet replacingOnly(CausalContext seen) {
+        CausalContext allowed = seen;
+        for (Version sibling : siblings) {
+            allowed = allowed.withUpTo(sibling.dot());
+        }
+        CausalContext left = context.intersection(allowed);
+        return new VersionSet(left, siblings, replaced.coveredBy(left));
+    }
+
+    /**
      * Returns the state as readers see it: the bucket's policy is applied, and of several versions of one write only
      * the latest is left.
      */

@@ -64,7 +64,7 @@ final class MintedKeySearch {
     void written(Mutation.SetState set) {
         if (set.partition() == partition
                 && writtenMeanwhile.size() <= QuarantinePlanner.MAX_MUTATIONS
-                && !replica.mintedInThisBoot(set.state()).isEmpty()) {
+                && !replica.mintedInThisBoot(set.key(), set.state()).isEmpty()) {
             writtenMeanwhile.add(set.key());
         }
     }
@@ -112,7 +112,7 @@ final class MintedKeySearch {
         last = next.last;
         isAtEnd = last == null;
         for (ReplicaStore.Entry entry : next.entries) {
-            VersionSet minted = replica.mintedInThisBoot(entry.state());
+            VersionSet minted = replica.mintedInThisBoot(entry.key(), entry.state());
             if (!minted.isEmpty()) {
                 found.add(entry.key());
                 foundBytes += entry.key().sizeBytes() + StateCodec.sizeHint(minted);

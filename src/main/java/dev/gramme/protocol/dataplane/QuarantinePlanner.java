@@ -125,7 +125,7 @@ final class QuarantinePlanner {
         BoundedMutations kept = new BoundedMutations();
         try {
             for (Key key : ended.keys()) {
-                VersionSet minted = replica.mintedInThisBoot(store.read(partition, key));
+                VersionSet minted = replica.mintedInThisBoot(key, store.read(partition, key));
                 if (!minted.isEmpty() && !kept.add(new Mutation.SetState(partition, key, minted), key, minted)) {
                     LOG.log(
                             System.Logger.Level.WARNING,
@@ -181,7 +181,8 @@ final class QuarantinePlanner {
                 // holds nothing but minted versions.
                 boolean isReference = hint.state().isEmpty();
                 boolean isFresh = !isReference && replica.isHintFenceAtLeast(hint.key(), fence);
-                VersionSet retained = keepsMinted ? replica.mintedInThisBoot(hint.state()) : VersionSet.EMPTY;
+                VersionSet retained =
+                        keepsMinted ? replica.mintedInThisBoot(hint.key(), hint.state()) : VersionSet.EMPTY;
                 boolean isDropped = isReference || (!isFresh && !retained.equals(hint.state()));
                 if (isDropped && !drops.add(drop(hint, retained), hint.key(), retained)) {
                     return false;

@@ -1,7 +1,10 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Invariants;
+import dev.gramme.model.version.VersionSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class CurrentBootDots {
     private final SortedMap<Long, Long> firstCounters = new TreeMap<>();
     private final MintedKeys keys = new MintedKeys();
+    private final CurrentBootReplacements replacements = new CurrentBootReplacements(this::contains);
     private @Nullable Dot last;
 
     void minted(Dot dot) {
@@ -34,5 +38,16 @@ final class CurrentBootDots {
 
     MintedKeys keys() {
         return keys;
+    }
+
+    CurrentBootReplacements replacements() {
+        return replacements;
+    }
+
+    /** Returns the versions of this boot in the key's state, with a context that covers what they have replaced. */
+    VersionSet partOf(Key key, VersionSet state) {
+        VersionSet own = state.restrictedTo(this::contains);
+        CausalContext replaced = replacements.replacedIn(key);
+        return replaced == null ? own : own.replacingOnly(replaced);
     }
 }

@@ -116,6 +116,7 @@ final class DocumentWriter {
                 .rememberingResent(document.mergedDuplicates())
                 .put(replaced, version);
         VersionSet after = rememberingResent(written, commands, changed, event);
+        minter.documentWritten(fresh.getFirst().key());
         decoded.add(version, changed);
         // If several clients' changes share this version, the counters just before its dot belong to the others. The
         // returned context must not cover those, so it adds only the one dot.

@@ -134,8 +134,8 @@ public final class Replica implements LocalReplica {
     }
 
     /** Returns the part of {@code state} that this replica created in this boot. */
-    public VersionSet mintedInThisBoot(VersionSet state) {
-        return state.restrictedTo(currentBootDots::contains);
+    public VersionSet mintedInThisBoot(Key key, VersionSet state) {
+        return currentBootDots.partOf(key, state);
     }
 
     /** Whether the state that this node holds of the key as an owner is on its disk. */

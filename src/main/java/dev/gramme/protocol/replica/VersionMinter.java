@@ -4,6 +4,8 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
@@ -81,6 +83,16 @@ final class VersionMinter {
         currentBootDots.minted(dot);
         currentBootDots.keys().add(command.key());
         return dot;
+    }
+
+    /** Call this with each new value or tombstone: see {@link CurrentBootReplacements#written}. */
+    void valueWritten(Key key, VersionSet before, CausalContext seen, VersionSet after) {
+        currentBootDots.replacements().written(key, before, seen, after);
+    }
+
+    /** A new version of a document contains all earlier ones, so a quarantine must keep the key's whole context. */
+    void documentWritten(Key key) {
+        currentBootDots.replacements().forget(key);
     }
 
     /**

@@ -97,7 +97,8 @@
  *
  * <ul>
  *   <li>quarantines all that it holds of the partition, whether it owns it or not, except versions that it created
- *       itself in this boot;
+ *       itself in this boot. Their context no longer covers what only a quarantined sibling had replaced, because that
+ *       sibling may have no other copy;
  *   <li>drops the hints that may be older than the purge, and keeps those that it took in this boot under that fence or
  *       a higher one;
  *   <li>promises the fence, and takes it as its purged fence if it owns the partition.
@@ -162,6 +163,10 @@
  *       lost the partition's file and was filled again, it still accepts an old copy that was on its way all that time.
  *   <li><b>Many own writes.</b> A node that quarantines a partition keeps at most 4,096 keys, or 4 MiB, of what it
  *       wrote in this boot; less with a small heap. The rest is quarantined too.
+ *   <li><b>A quarantined sibling without another copy.</b> The versions that it had replaced are lost with it if the
+ *       key keeps its whole context. That is so for a document, whose sibling is then a value that is not JSON, and
+ *       where the node had no room to remember what its own writes replaced: each data loop has 1 MiB for that, enough
+ *       for about 3,000 keys with older siblings, and each key 256 ranges of dots.
  *   <li><b>Versions of one actor from two boots.</b> If a version of this boot is a sibling of one that the same actor
  *       created in an earlier boot, no context can tell them apart, and both are quarantined.
  *   <li><b>A write without a context while a partition is being quarantined.</b> If the log then refuses the log entry,
