@@ -84,13 +84,15 @@ final class HintWriter {
     /**
      * Stores a hint, because {@code owner} must still receive {@code state}.
      *
+     * @param isInReplica whether this node's own replica has {@code state}
      * @return the id of the write
      */
-    WriteId keep(int partition, Key key, NodeId owner, VersionSet state, ClusterState clusterState, Effects out) {
-        boolean owned = clusterState.owns(self, partition);
-        VersionSet hint = hint(partition, key, owner, state, owned, clusterState.policy(key));
-        out.count(MetricEvent.HINT_STORED);
-        return stateView.write(List.of(new Mutation.SetHint(partition, key, owner, hint)), out);
+    WriteId keep(int partition, Key key, NodeId owner, VersionSet state, boolean isInReplica, EventContext event) {
+        boolean pointer = isInReplica && event.cluster().owns(self, partition);
+        Mutation hint =
+                setHint(partition, key, owner, state, pointer, event.cluster().policy(key));
+        event.out().count(MetricEvent.HINT_STORED);
+        return stateView.write(List.of(hint), event.out());
     }
 
     /**

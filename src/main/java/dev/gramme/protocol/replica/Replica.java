@@ -464,13 +464,19 @@ public final class Replica implements LocalReplica {
     }
 
     /**
-     * Stores a hint, which points to this node's own state if this node is an owner too.
+     * Stores a hint, which points to this node's own replica if that has the state and this node is an owner.
      *
      * @return the id of the write; null if nothing was written
      */
     @Override
     public @Nullable WriteId keepHint(
-            int partition, Key key, NodeId owner, VersionSet state, PurgeFence fence, EventContext event) {
+            int partition,
+            Key key,
+            NodeId owner,
+            VersionSet state,
+            boolean isInReplica,
+            PurgeFence fence,
+            EventContext event) {
         PurgeFences purgeFences = event.cluster().purgeFences();
         if (fence.isOlderThan(purgeFences.minimumHintFence(partition))) {
             // Since the write began, this node has raised its minimum fence, for example after learning that it missed
@@ -480,7 +486,7 @@ public final class Replica implements LocalReplica {
         }
         try {
             hints.recordFence(partition, key, fence);
-            return hints.keep(partition, key, owner, state, event.cluster(), event.out());
+            return hints.keep(partition, key, owner, state, isInReplica, event);
         } catch (StoreBrokenException e) {
             // The hint points to a state that can't be read now. It stays, and is delivered when the state can be read.
             return null;

@@ -328,7 +328,7 @@ class QuarantinePlannerTest {
             Key key = key((int) fence.value());
             kept.add(key);
             replica.eventBegins();
-            replica.keepHint(P, key, owner, state, fence, event(clusterState));
+            replica.keepHint(P, key, owner, state, /* isInReplica= */ false, fence, event(clusterState));
         }
         disk.apply(new Mutation.SetHint(P, key(99), owner, VersionSet.EMPTY));
         replica.eventBegins();
@@ -348,10 +348,10 @@ class QuarantinePlannerTest {
         EventContext event = event(NoPurges.cluster(cluster.view()));
         for (Key key : List.of(key(2), key(3))) {
             replica.eventBegins();
-            replica.keepHint(P, key, owner, state, PROMISED, event);
+            replica.keepHint(P, key, owner, state, /* isInReplica= */ false, PROMISED, event);
         }
         replica.eventBegins();
-        replica.keepHint(P, key(3), owner, state, PurgeFence.NONE, event);
+        replica.keepHint(P, key(3), owner, state, /* isInReplica= */ false, PurgeFence.NONE, event);
         replica.eventBegins();
 
         assertThat(quarantine().withoutHints(P, PROMISED, true).mutations())

@@ -81,6 +81,12 @@ public final class PutOperation extends Operation implements WriteWaiter {
     /** Whether a node has refused the state because it has promised or purged under a higher fence. */
     private boolean isOutdated;
 
+    /**
+     * Whether this node has owned the key ever since it wrote the version. If it became an owner later, it wrote the
+     * version only as a hint; if it was no owner for a while, it may have dropped the partition.
+     */
+    private boolean isInOwnReplica;
+
     private boolean isAnswered;
     private boolean isPastDeadline;
 
@@ -97,6 +103,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
         this.version = version;
         this.context = context;
         this.self = context.self();
+        this.isInOwnReplica = event.cluster().owns(self, partition);
         // A strict put names the ring whose owners it counts, so that a replica with a newer ring can refuse it. A
         // sloppy put sends 0, which skips that check.
         long strictRing =
@@ -279,6 +286,10 @@ public final class PutOperation extends Operation implements WriteWaiter {
         }
     }
 
+    boolean isInOwnReplica() {
+        return isInOwnReplica;
+    }
+
     long deadlineNanos() {
         return request.deadlineNanos();
     }
@@ -299,6 +310,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
         ClusterView view = event.cluster().view();
         Topology topology = view.topology();
         plan.ringChanged(topology);
+        isInOwnReplica &= topology.owns(self, partition);
         for (WriteAttempt attempt : attempts) {
             if (attempt.isOver() || attempt.node.equals(self)) {
                 continue;

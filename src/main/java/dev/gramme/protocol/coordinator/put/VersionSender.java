@@ -139,7 +139,7 @@ final class VersionSender {
      */
     @Nullable
     WriteId keepHint(NodeId owner, EventContext event) {
-        return context.local().keepHint(put.partition, key, owner, state, put.fence, event);
+        return context.local().keepHint(put.partition, key, owner, state, put.isInOwnReplica(), put.fence, event);
     }
 
     /** Sends the state, and moves the attempt to {@code next}. Equal messages are reused, to be encoded only once. */

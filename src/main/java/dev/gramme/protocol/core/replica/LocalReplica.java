@@ -78,10 +78,18 @@ public interface LocalReplica {
     /**
      * Keeps {@code state} as a hint for {@code owner}. The state is no older than {@code fence}.
      *
+     * @param isInReplica whether this node's own replica has {@code state}, so that the hint may just point to it
      * @return the id of the write; null if nothing was written
      */
     @Nullable
-    WriteId keepHint(int partition, Key key, NodeId owner, VersionSet state, PurgeFence fence, EventContext event);
+    WriteId keepHint(
+            int partition,
+            Key key,
+            NodeId owner,
+            VersionSet state,
+            boolean isInReplica,
+            PurgeFence fence,
+            EventContext event);
 
     /** Merges what a read has found into this node's own state. It is no older than {@code fence}. */
     void repair(int partition, Key key, VersionSet state, PurgeFence fence, EventContext event);

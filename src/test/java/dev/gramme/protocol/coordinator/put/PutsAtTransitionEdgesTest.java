@@ -89,6 +89,30 @@ class PutsAtTransitionEdgesTest {
     }
 
     @Test
+    void a_coordinator_that_becomes_an_owner_during_a_put_keeps_the_version_in_its_later_hints() {
+        TransitionCluster five = TransitionCluster.of(5, 5);
+        MiniCluster nodes = five.nodes;
+        Key key = Key.of("b", "key");
+        int partition = five.settled.partitionOf(key);
+        List<NodeId> walk = nodes.view().walk(partition);
+        List<NodeId> owners = nodes.owners(key);
+        NodeId coordinator = walk.get(3);
+        owners.forEach(nodes::down);
+        nodes.silentlyDown(walk.get(4));
+        nodes.send(coordinator, with(nodes.command(key, CausalContext.EMPTY, "v"), options(0, 2, false, 5_000)));
+        nodes.pass(10);
+        assertEquals(2, nodes.hints(), "the silent fallback is expected to keep the third hint");
+
+        five.proposeReplicas(5);
+        five.setPhase(coordinator, Phase.PREPARED, false, new BitSet());
+        nodes.pass(2_000);
+
+        for (NodeId owner : owners) {
+            assertEquals(List.of("v"), texts(nodes.disks.get(coordinator).hint(key, owner)), owner.name());
+        }
+    }
+
+    @Test
     void a_former_owner_that_lost_its_disk_still_counts_while_old_owners_are_read_from() {
         TransitionCluster five = TransitionCluster.of(5, 5);
         five.propose(five.nodes.ids.subList(2, 5));
