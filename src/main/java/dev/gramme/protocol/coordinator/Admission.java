@@ -13,6 +13,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Rejection;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -156,6 +157,12 @@ public final class Admission {
         }
         if (!isConfirmedFor(request.quorum(), event.cluster().view())) {
             return failed(Failure.UNAVAILABLE, self + RING_UNCONFIRMED);
+        }
+        // A new version of a document contains the old copy, and a quarantine would keep it.
+        if (event.cluster().purgeFences().mayHoldPurgedValues(request.partition())
+                && event.cluster().policy(request.key()) == ConflictPolicy.MERGE
+                && !(request.write() instanceof Renewal)) {
+            return failed(Failure.UNAVAILABLE, self + " has missed a purge of tombstones: try again");
         }
         ClusterView view = event.cluster().view();
         // An absent member was evicted from the ring, but keeps its data, so a quorum of all owners may still need it.

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.core;
 
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.PurgeFence;
 
 /**
@@ -74,6 +75,25 @@ public interface PurgeFences {
      * promised fence, or {@link PurgeFence#HIGHEST} if it is joining the cluster.
      */
     PurgeFence minimumMergeFence(int partition);
+
+    /**
+     * Whether this node started with data of the partition, and has yet to hear the fences of another owner, one of
+     * which may be reachable. Until then it can't tell whether its disk has missed a purge.
+     */
+    default boolean awaitsOwners(int partition, ClusterView view) {
+        return false;
+    }
+
+    /** Asks the other owners for their fences at the end of this event. */
+    default void askOwners(int partition) {}
+
+    /**
+     * Whether this node started with data of the partition, has heard of a purge that it never promised, and has not
+     * yet quarantined that data or decided to keep it.
+     */
+    default boolean mayHoldPurgedValues(int partition) {
+        return false;
+    }
 
     /**
      * Takes note of the fences that another node has named in a message.

@@ -40,9 +40,10 @@ import org.jspecify.annotations.Nullable;
  * that was overtaken by this one, or it was a member before. They can't be older than its own last promise. So it waits
  * for all owners, and drops them only if an owner has purged something since that promise.
  *
- * <p>A member that starts also asks, but waits for no answer. It would hear of missed purges anyway; the sooner it
- * does, the less data it must quarantine. It asks again if it learns of a ring without having seen the change: a node
- * that founded the cluster and has lost its disk starts with the cluster's first ring, whose owners may know nothing.
+ * <p>A member that starts also asks, but only its changes of documents wait for an answer
+ * ({@link PartitionFences#awaitsOwners}). It would hear of missed purges anyway; the sooner it does, the less data it
+ * must quarantine. It asks again if it learns of a ring without having seen the change: a node that founded the cluster
+ * and has lost its disk starts with the cluster's first ring, whose owners may know nothing.
  */
 final class FenceDiscovery {
     static final int FIRST_RETRY_MILLIS = 50;
@@ -57,6 +58,9 @@ final class FenceDiscovery {
     static final int MAX_RELAXED_RETRY_MILLIS = 5_000;
     /** Requests sent in one event. */
     private static final int REQUESTS_PER_EVENT = 64;
+
+    /** The time that a node gets after its start to find the members that are up. */
+    private static final int START_MILLIS = 1_000;
 
     private static final long NOT_ASKED = 0;
 
@@ -107,6 +111,9 @@ final class FenceDiscovery {
     private Proposal.@Nullable Id proposal;
 
     private Topology topology;
+    /** When {@link #START_MILLIS} are over; null before the first event. */
+    private @Nullable Long startEndNanos;
+
     private long retryNanos;
     /** 0 to ask at once. */
     private int retryMillis;
@@ -232,6 +239,22 @@ final class FenceDiscovery {
         tick(event);
     }
 
+    /** Asks at once about the partitions for which requests wait. Like those requests, it also tries suspects. */
+    void eventEnded(EventContext event) {
+        if (startEndNanos == null) {
+            startEndNanos = event.nanosIn(START_MILLIS);
+        } else if (event.nanos() - startEndNanos >= 0) {
+            fences.startEnded();
+        }
+        while (fences.takeWanted() instanceof Integer partition) {
+            for (NodeId owner : topology.remainingOwners(partition, self)) {
+                if (event.cluster().view().mayAnswer(owner)) {
+                    send(new Question(partition, owner), event.out());
+                }
+            }
+        }
+    }
+
     void tick(EventContext event) {
         if (unanswered.isEmpty() && purgedFences.isEmpty()) {
             return;
@@ -297,14 +320,17 @@ final class FenceDiscovery {
                 continue;
             }
             if (event.cluster().view().isReadable(question.owner())) {
-                long id = id(question, event.out());
-                long ring = topology.latest().hash();
-                // Without keys, the request asks only for the owner's fences.
-                event.out().send(question.owner(), new PurgeRequest.Ask(id, question.partition(), ring, List.of()));
+                send(question, event.out());
             } else {
                 skippedOwners.add(question.owner());
             }
         }
+    }
+
+    private void send(Question question, Effects out) {
+        long ring = topology.latest().hash();
+        // Without keys, the request asks only for the owner's fences.
+        out.send(question.owner(), new PurgeRequest.Ask(id(question, out), question.partition(), ring, List.of()));
     }
 
     private long id(Question question, Effects out) {
@@ -342,6 +368,7 @@ final class FenceDiscovery {
             // may promise that fence first. So note every reported purge: one above the promise counts as missed, and
             // FenceJournal reacts to it once the first promise is durable.
             fences.observe(p, reply.fence(), reply.purgedFence());
+            fences.ownerAnswered(p);
             if (fences.acceptsNothing(p)) {
                 firstFences.putIfAbsent(p, reply.fence());
                 promiseFirst(p, firstFences.get(p), out);

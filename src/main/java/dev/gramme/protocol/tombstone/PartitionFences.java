@@ -1,12 +1,16 @@
 package dev.gramme.protocol.tombstone;
 
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.PurgeFences;
 import java.util.Arrays;
+import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current, promised and purged fence of each partition of one data loop.
@@ -22,6 +26,8 @@ public final class PartitionFences implements PurgeFences {
         PurgeFence adopted = PurgeFence.NONE;
         /** The highest fence that another node has named. */
         PurgeFence reported = PurgeFence.NONE;
+        /** The highest purged fence that another node has named. */
+        PurgeFence reportedPurge = PurgeFence.NONE;
         /** The promised fence, on the disk or on its way there. */
         PurgeFence promised;
         /** The promised fence on the disk. */
@@ -39,6 +45,11 @@ public final class PartitionFences implements PurgeFences {
         PurgeFence mergeFloor = PurgeFence.NONE;
         /** The same for hints. */
         PurgeFence hintFloor = PurgeFence.NONE;
+
+        /** Whether this node had no states or hints of the partition when it started. */
+        boolean startedEmpty;
+        /** Whether this node started with data, and no other owner has told it its fences since. */
+        boolean awaitsOwners;
 
         State(PurgeFence promised, PurgeFence restore) {
             this.restore = restore;
@@ -58,6 +69,12 @@ public final class PartitionFences implements PurgeFences {
     /** By partition, purges that this node has heard of and never promised. */
     private SortedMap<Integer, PurgeFence> missed = new TreeMap<>();
 
+    /** The partitions for whose fences a request has waited in this event. */
+    private final NavigableSet<Integer> wanted = new TreeSet<>();
+
+    /** Whether this node has only just started, so that it may take members for down that it has not found yet. */
+    private boolean isStarting = true;
+
     private Topology topology;
 
     public PartitionFences(NodeId self, Topology topology, PurgeStore purgeStore) {
@@ -68,6 +85,49 @@ public final class PartitionFences implements PurgeFences {
         Arrays.setAll(
                 states,
                 partition -> new State(purgeStore.promisedFence(partition), purgeStore.restoreFence(partition)));
+    }
+
+    /** @param asksOwners whether this node asks the other owners for their fences */
+    void started(int partition, boolean asksOwners) {
+        State state = states[partition];
+        state.startedEmpty = !purgeStore.holds(partition) && !purgeStore.keepsHints(partition);
+        state.awaitsOwners = asksOwners && !state.startedEmpty;
+    }
+
+    boolean startedEmpty(int partition) {
+        return states[partition].startedEmpty;
+    }
+
+    /** Notes that this node has had the time to find the members that are up. */
+    void startEnded() {
+        isStarting = false;
+    }
+
+    @Override
+    public boolean awaitsOwners(int partition, ClusterView view) {
+        return states[partition].awaitsOwners
+                && view.topology().remainingOwners(partition, self).stream()
+                        .anyMatch(owner -> isStarting || view.mayAnswer(owner));
+    }
+
+    @Override
+    public void askOwners(int partition) {
+        wanted.add(partition);
+    }
+
+    /** Removes and returns a partition that was passed to {@link #askOwners}; null if there is none. */
+    @Nullable
+    Integer takeWanted() {
+        return wanted.pollFirst();
+    }
+
+    void ownerAnswered(int partition) {
+        states[partition].awaitsOwners = false;
+    }
+
+    @Override
+    public boolean mayHoldPurgedValues(int partition) {
+        return !startedEmpty(partition) && isUnpromised(partition, states[partition].reportedPurge);
     }
 
     /**
@@ -142,6 +202,7 @@ public final class PartitionFences implements PurgeFences {
             missed.merge(partition, purgedFence, PurgeFence::max);
         }
         state.reported = PurgeFence.max(state.reported, PurgeFence.max(fence, purgedFence));
+        state.reportedPurge = PurgeFence.max(state.reportedPurge, purgedFence);
         if (fence.isNewerThan(state.adopted) && !topology.owns(self, partition)) {
             state.adopted = fence;
         }

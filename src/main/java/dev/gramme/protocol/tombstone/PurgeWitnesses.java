@@ -11,7 +11,6 @@ import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeReply.Knowledge;
 import dev.gramme.protocol.message.PurgeRequest;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -66,17 +65,10 @@ final class PurgeWitnesses {
 
     private final SortedMap<Integer, Overruled> overruled = new TreeMap<>();
 
-    /** The partitions of which this node had nothing when it started. */
-    private final BitSet startedEmpty = new BitSet();
-
     PurgeWitnesses(NodeId self, PurgeStore store, PartitionFences fences) {
         this.self = self;
         this.store = store;
         this.fences = fences;
-    }
-
-    void started(int partition) {
-        startedEmpty.set(partition, !store.holds(partition) && !store.keepsHints(partition));
     }
 
     void carriedOut(int partition, PurgeFence fence) {
@@ -167,7 +159,7 @@ final class PurgeWitnesses {
         }
         // The answers do not confirm the purge, but an owner that is down still might. Wait for it, unless this replica
         // started empty: then it is unlikely to hold purged values, so keep it without waiting.
-        return silent.isEmpty() || startedEmpty.get(partition) ? Decision.KEEP : Decision.WAIT;
+        return silent.isEmpty() || fences.startedEmpty(partition) ? Decision.KEEP : Decision.WAIT;
     }
 
     /**

@@ -71,7 +71,7 @@ public final class TombstonePurge {
         this.rounds = new PurgeRounds(self, purgeStore, fences, this::request, pass);
         this.discovery = new FenceDiscovery(self, loopPartitions, limits.isOff(), fences, journal, first);
         for (int p : loopPartitions.among(first.settled().partitions())) {
-            journal.witnesses().started(p);
+            fences.started(p, /* asksOwners= */ !limits.isOff());
         }
     }
 
@@ -213,5 +213,6 @@ public final class TombstonePurge {
         if (topology == null || fences.hasMissedPurges()) {
             run(event, () -> journal.quarantineOutdatedData(event));
         }
+        discovery.eventEnded(event);
     }
 }

@@ -109,6 +109,12 @@
  * hints must go, the first of them are dropped by entries of their own. If the log refuses the entry, the data is
  * visible again and the node retries after a second, without delaying other partitions.
  *
+ * <p>A new version of a document contains the copy that it was built on, which may be a hint. The quarantine must keep
+ * that version, which may be acknowledged, and can't take the old fields out, because the node does not know which keys
+ * were purged. So a node that started with data of a partition lets changes of documents wait briefly until another
+ * owner has told it its fences ({@link dev.gramme.protocol.core.PurgeFences#awaitsOwners}). If it hears of a missed
+ * purge, it leaves them to other coordinators until it has dealt with it.
+ *
  * <p>A crash can bring dropped hints back. So a node promises nothing for a partition until every drop of a hint is on
  * its disk. If the log has refused one, the node waits for a checkpoint that began afterwards.
  *
@@ -148,12 +154,10 @@
  *   <li><b>A missed purge without witnesses.</b> If two owners go back to before a purge, or one of only two while the
  *       other restarts, they keep their data, including values that were deleted since. So do a sole owner that has
  *       forgotten a purge, and the nodes that ask it.
- *   <li><b>A change of a document before the node hears of a missed purge.</b> A restored member coordinates writes
- *       without waiting for the owners' fences. If it changes a purged document, the new version contains its old copy,
- *       which may be a hint. That version is of this boot, so the quarantine keeps it, and the deleted fields return.
- *       Dropping it could lose an acknowledged write. The old fields can't be taken out either: the node does not know
- *       which keys were purged, and in any other document, that would delete them. And waiting for the fences would
- *       stop every node that restarts while it is cut off, because it can't tell whether its disk was restored.
+ *   <li><b>A change of a document at a restored node that hears from no witness.</b> If no other owner answers in
+ *       time, or the first that does lacks the purge too, the node builds on its old copy, and the deleted fields
+ *       return. It can't tell whether its disk was restored, and a node that restarts while it is cut off must stay
+ *       writable. The promise of a non-owner is no evidence of a purge, because the round may have been given up.
  *   <li><b>Hints of a removed node.</b> A node that was removed by force, or cut off during its removal, may still keep
  *       hints. Owners refuse them after a purge.
  *   <li><b>A disk restored under a running node.</b> If the node restarts before it hears of a purge, it can't tell

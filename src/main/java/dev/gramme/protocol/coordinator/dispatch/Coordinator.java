@@ -199,7 +199,9 @@ public final class Coordinator {
             return;
         }
         List<NodeId> candidates = ReplicaSelector.coordinators(request, event, context);
-        boolean isBestHere = !candidates.isEmpty() && candidates.getFirst().equals(context.self());
+        boolean isBestHere = !candidates.isEmpty()
+                && candidates.getFirst().equals(context.self())
+                && !ForwardedCommand.needsFences(request, event.cluster());
         if (candidates.isEmpty()) {
             refusal = request.isStrong()
                     ? context.proposer().noMajority(request.partition(), event)
@@ -207,8 +209,8 @@ public final class Coordinator {
         } else if (isBestHere) {
             refusal = begin(request, event, context);
         } else {
-            // Not a real refusal: it leads to forwarding below, and the client gets it only if that yields no better
-            // answer.
+            // Not a real refusal: it leads to forwarding or waiting below, and the client gets it only if that yields
+            // no better answer.
             refusal = ForwardedCommand.UNREACHABLE;
         }
         if (refusal == null) {
@@ -287,11 +289,28 @@ public final class Coordinator {
             return;
         }
         if (refusal == null) {
-            refusal = begin(request, event, context);
+            refusal = ForwardedCommand.needsFences(request, event.cluster())
+                    ? awaitFences(request, event)
+                    : begin(request, event, context);
         }
         if (refusal != null) {
             request.refuse(refusal, context, event);
         }
+    }
+
+    /**
+     * Lets a peer's change wait for the owners' fences, and returns null. A batch is refused at once instead: later
+     * refusals of its records would reach the peer one by one, and so would not go on to the next coordinator together.
+     */
+    private PutOutcome.@Nullable Failed awaitFences(CommandRequest request, EventContext event) {
+        PutOutcome.Failed refusal =
+                new PutOutcome.Failed(Failure.UNAVAILABLE, "this node has not heard from the other owners: try again");
+        if (!context.local().batchOf(request.key()).isEmpty()) {
+            event.cluster().purgeFences().askOwners(request.partition());
+            return refusal;
+        }
+        ForwardedCommand.start(request, List.of(context.self()), /* isRefusedHere= */ false, refusal, event, context);
+        return null;
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.CommandRequest;
@@ -17,6 +18,7 @@ import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.hedge.Backlog;
 import dev.gramme.protocol.core.hedge.Hedging;
@@ -39,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Requests for strong keys, even reads, are forwarded to their proposer in the same way. The records of one batch
  * are separate puts that must all reach the same coordinator.
+ *
+ * <p>A change of a document also waits here while this node {@linkplain #needsFences needs the owners' fences}. If a
+ * peer has forwarded the change, this node is its only candidate.
  */
 public final class ForwardedCommand extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =
@@ -49,8 +54,8 @@ public final class ForwardedCommand extends Operation {
         OFFERED,
         /** The next candidate is tried at {@code retryNanos}. */
         WAITING,
-        /** A ring change may be ending, so the candidates are reviewed at {@code retryNanos}: see {@link RingWait}. */
-        AWAITING_RING,
+        /** A candidate may soon be ready, so all are reviewed at {@code retryNanos}: see {@link BoundedWait}. */
+        PAUSED,
         /** Only an answer, a new view or the deadline can lead on. */
         NO_CANDIDATE_LEFT,
         /** The outcome is held back while a duplicate may still be taken. */
@@ -72,7 +77,7 @@ public final class ForwardedCommand extends Operation {
     private long retryNanos;
     private boolean isHedged;
     private @Nullable Decision decision;
-    private @Nullable RingWait ringWait;
+    private @Nullable BoundedWait boundedWait;
     /** The client's answer if every candidate refuses or can't be reached. */
     private PutOutcome.Failed refusal;
     /** Set if a candidate may have written the put. It then takes precedence over any refusal. */
@@ -204,7 +209,7 @@ public final class ForwardedCommand extends Operation {
                 forward(candidate, event);
                 return;
             }
-            if (takeHere(event)) {
+            if (awaitsFences(event) || takeHere(event)) {
                 return;
             }
         }
@@ -230,19 +235,50 @@ public final class ForwardedCommand extends Operation {
         if (!mayLagHere && !candidates.isAnyInOtherRing()) {
             return false;
         }
-        if (ringWait == null) {
-            ringWait = new RingWait(request.deadlineNanos(), event, context);
+        if (boundedWait == null) {
+            boundedWait = BoundedWait.forRing(request.deadlineNanos(), event, context);
         }
-        if (ringWait.isOver(event)) {
+        return pauses(boundedWait, event);
+    }
+
+    /**
+     * Whether this node should hear from another owner before it coordinates the command. A change of a document
+     * contains the copy that it is built on, which may stem from a disk snapshot and have been purged since.
+     */
+    public static boolean needsFences(CommandRequest request, ClusterState cluster) {
+        return !request.isStrong()
+                && cluster.purgeFences().awaitsOwners(request.partition(), cluster.view())
+                && cluster.policy(request.key()) == ConflictPolicy.MERGE;
+    }
+
+    /** Asks for the owners' fences and pauses the command, if this node needs them. Returns true if so. */
+    private boolean awaitsFences(EventContext event) {
+        if (!needsFences(request, event.cluster())) {
             return false;
         }
-        phase = Phase.AWAITING_RING;
-        retryNanos = ringWait.nextRetryNanos(event);
+        event.cluster().purgeFences().askOwners(partition);
+        if (boundedWait == null) {
+            boundedWait = BoundedWait.forFences(request.deadlineNanos(), event, context);
+        }
+        return pauses(boundedWait, event);
+    }
+
+    private boolean pauses(BoundedWait wait, EventContext event) {
+        if (wait.isOver(event)) {
+            return false;
+        }
+        phase = Phase.PAUSED;
+        retryNanos = wait.nextRetryNanos(event);
         return true;
     }
 
-    /** Returns whether a new operation at this node has taken over, and will answer the client. */
+    /** Returns whether this operation has ended, usually because a new one at this node will answer the client. */
     private boolean takeHere(EventContext event) {
+        // A peer's offer may have ended during the wait for the fences.
+        if (candidates.isOnlyHere() && Offers.declines(request, event, context)) {
+            phase = Phase.ENDED;
+            return true;
+        }
         candidates.triedHere();
         PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
         if (refused != null) {
@@ -284,6 +320,7 @@ public final class ForwardedCommand extends Operation {
         ForwardAttempt first = candidates.silent().getFirst();
         NodeId second = ReplicaSelector.coordinators(request, event, context).stream()
                 .filter(node -> candidates.mayTry(node, event) && candidates.isHealthyOwner(node, event))
+                .filter(node -> !node.equals(context.self()) || !needsFences(request, event.cluster()))
                 .findFirst()
                 .orElse(null);
         // If there is no hedge now, look again soon: an owner or the budget may have become available.
@@ -507,7 +544,7 @@ public final class ForwardedCommand extends Operation {
     /** Tries the next candidate at once if all silent ones are suspected or down, or if none was left before. */
     @Override
     public void viewChanged(EventContext event) {
-        if (phase == Phase.AWAITING_RING) {
+        if (phase == Phase.PAUSED) {
             endPause(event);
         } else if (isUndecided()
                 && (phase == Phase.NO_CANDIDATE_LEFT
@@ -525,7 +562,7 @@ public final class ForwardedCommand extends Operation {
             Decision decided = Objects.requireNonNull(decision);
             candidates.remind(decided.winner, event);
             answer(decided.outcome, event);
-        } else if (phase == Phase.AWAITING_RING) {
+        } else if (phase == Phase.PAUSED) {
             endPause(event);
         } else if (event.nanos() >= request.deadlineNanos()) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
@@ -573,7 +610,7 @@ public final class ForwardedCommand extends Operation {
 
     @Override
     public void describeWait(Wait.Observer observer) {
-        if (phase == Phase.AWAITING_RING && candidates.silent().isEmpty()) {
+        if (phase == Phase.PAUSED && candidates.silent().isEmpty()) {
             observer.waits(request.key(), Wait.OTHER);
             return;
         }
@@ -590,7 +627,7 @@ public final class ForwardedCommand extends Operation {
     public long wakeNanos() {
         return switch (phase) {
             case OFFERED -> Math.min(Math.min(hedgeNanos, retryNanos), request.deadlineNanos());
-            case WAITING, AWAITING_RING -> Math.min(retryNanos, request.deadlineNanos());
+            case WAITING, PAUSED -> Math.min(retryNanos, request.deadlineNanos());
             case NO_CANDIDATE_LEFT -> request.deadlineNanos();
             case DECIDED -> releaseNanos();
             case ENDED -> NEVER;

@@ -2,6 +2,8 @@ package dev.gramme.protocol.coordinator.put;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.document.Change;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.FullName;
@@ -9,8 +11,10 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.message.PurgeReply;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -26,6 +30,7 @@ class ForwardedBatchesTest {
             .toList();
     private final List<NodeId> owners = nodes.owners(records.getFirst());
     private final NodeId asked = nodes.nonOwner(records.getFirst());
+    private boolean isOfDocuments;
 
     @Test
     void all_records_turn_to_the_same_next_coordinator() {
@@ -41,13 +46,48 @@ class ForwardedBatchesTest {
         assertThat(coordinatorsOfBatch()).containsOnly(asked);
     }
 
+    @Test
+    void documents_pass_over_a_restarted_owner_that_needs_the_fences() {
+        restartFirstOwnerWithDocument();
+
+        assertThat(coordinatorsOfBatch()).containsOnly(owners.get(1));
+    }
+
+    @Test
+    void documents_wait_together_at_the_asked_owner() {
+        restartFirstOwnerWithDocument();
+
+        assertThat(coordinatorsOfBatchAt(owners.getFirst())).containsOnly(owners.getFirst());
+    }
+
+    private void restartFirstOwnerWithDocument() {
+        nodes.bucket("b", ConflictPolicy.MERGE);
+        isOfDocuments = true;
+        nodes.put(asked, write(records.getFirst()));
+        nodes.puts.clear();
+        nodes.lost = flight -> flight.message() instanceof PurgeReply.Keys;
+        nodes.start(owners.getFirst());
+        nodes.bucket("b", ConflictPolicy.MERGE);
+    }
+
+    private PutCommand write(Key key) {
+        if (!isOfDocuments) {
+            return nodes.command(key, CausalContext.EMPTY, "v");
+        }
+        Change change = Change.patch(Bytes.utf8("{\"increment\":{\"/n\":1}}"));
+        return new PutCommand(
+                key, CausalContext.EMPTY, 0, change.asPatch(Bytes.utf8("change")), RequestOptions.DEFAULT);
+    }
+
     private List<NodeId> coordinatorsOfBatch() {
+        return coordinatorsOfBatchAt(asked);
+    }
+
+    private List<NodeId> coordinatorsOfBatchAt(NodeId node) {
         RequestOptions options = MiniCluster.options(0, 1, false, 10_000);
         nodes.sendTogether(
-                asked,
-                records.stream()
-                        .map(key -> nodes.command(key, CausalContext.EMPTY, "v").withOptions(options))
-                        .toList());
+                node,
+                records.stream().map(key -> write(key).withOptions(options)).toList());
         nodes.pass(options.timeoutMillis() + 10);
         assertThat(nodes.puts.values()).hasSameSizeAs(records).hasOnlyElementsOfType(PutOutcome.Written.class);
         return nodes.puts.values().stream()

@@ -8,7 +8,9 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -16,10 +18,16 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.dataplane.DataPlane;
+import dev.gramme.protocol.dataplane.DataPlaneSettings;
 import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.tombstone.PurgeLimits;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +36,7 @@ class PurgedDocumentsTest {
     private static final Key KEY = Key.of("b", "k");
     private static final PurgeFence FENCE = PurgeFence.of(9);
     private static final int SETTLE_MILLIS = 10_000;
+    private static final Predicate<MiniCluster.Flight> ANSWERS = flight -> flight.message() instanceof PurgeReply.Keys;
 
     private final MiniCluster nodes = new MiniCluster(5, 3);
     private final int partition = nodes.ring.partitionOf(KEY);
@@ -72,11 +81,121 @@ class PurgedDocumentsTest {
         assertOtherOwnersHold();
     }
 
+    @Test
+    void a_change_waits_for_the_fences_of_another_owner() {
+        missPurge();
+        hearNothing();
+
+        long request = nodes.send(restored, increment("new"));
+        nodes.pass(50);
+        converge();
+
+        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
+        assertOtherOwnersHold("{\"new\":1}");
+    }
+
+    @Test
+    void a_forwarded_change_waits_too() {
+        missPurge();
+        hearNothing();
+
+        long request = nodes.send(nodes.nonOwner(KEY), increment("new"));
+        converge();
+
+        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
+        assertOtherOwnersHold("{\"new\":1}");
+    }
+
+    @Test
+    void a_change_waits_for_owners_that_a_starting_node_has_not_found_yet() {
+        missPurge();
+        nodes.lost = ANSWERS;
+        others.forEach(owner -> nodes.publish(owner, Liveness.DOWN));
+
+        long request = nodes.send(restored, increment("new"));
+        converge();
+
+        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
+        assertOtherOwnersHold("{\"new\":1}");
+    }
+
+    @Test
+    void a_change_that_has_read_the_old_copy_is_refused() {
+        GetOutcome.Read read = nodes.get(restored, KEY);
+        missPurge();
+        hearNothing();
+
+        long request = nodes.send(
+                restored, increment("new").withMode(new WriteMode.AfterRead(read.replicaState(), read.fence())));
+        converge();
+
+        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Failed.class);
+        assertOtherOwnersHold();
+    }
+
+    @Test
+    void another_node_coordinates_while_the_witnesses_are_silent() {
+        missPurge();
+        nodes.lost = flight -> flight.message() instanceof PurgeReply.PurgeStatus;
+        nodes.pass(SETTLE_MILLIS);
+
+        change();
+
+        assertOtherOwnersHold("{\"new\":1}");
+    }
+
+    @Test
+    void after_an_ordinary_restart_a_change_waits_only_for_one_answer() {
+        restartUnanswered();
+        nodes.lost = ANSWERS.and(flight -> flight.from().equals(others.getLast()));
+
+        long request = nodes.send(restored, increment("new"));
+        nodes.sleep(DataPlane.TICK_MILLIS);
+
+        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
+        assertOtherOwnersHold("{\"new\":1,\"old\":1}");
+    }
+
+    @Test
+    void a_node_that_restarts_beside_dead_owners_stays_writable() {
+        restartUnanswered();
+        others.forEach(nodes::silentlyDown);
+
+        assertThat(nodes.put(restored, MiniCluster.with(increment("new"), MiniCluster.options(0, 2, false, 600))))
+                .isInstanceOf(PutOutcome.Written.class);
+    }
+
+    @Test
+    void a_change_does_not_wait_for_owners_that_are_down() {
+        restartUnanswered();
+        others.forEach(nodes::down);
+
+        assertThat(nodes.puts.get(nodes.send(restored, increment("new")))).isInstanceOf(PutOutcome.Written.class);
+    }
+
+    @Test
+    void a_node_that_started_empty_does_not_wait() {
+        assertWritesAtOnce(new MiniCluster(3, 3));
+    }
+
+    @Test
+    void a_sole_owner_does_not_wait() {
+        assertWritesAtOnce(restartedWithDocument(new MiniCluster(3, 1)));
+    }
+
+    @Test
+    void a_node_that_does_not_purge_does_not_wait() {
+        DataPlaneSettings off =
+                PlaneSettings.builder().purges(PurgeLimits.DEFAULT.withAge(0)).build();
+
+        assertWritesAtOnce(restartedWithDocument(new MiniCluster(3, 3, 3, off)));
+    }
+
     /** The return of the old field is a limit: see "What is not covered" in the essay of {@code tombstone}. */
     @Test
-    void a_change_before_the_owner_hears_of_the_purge_is_kept_along_with_the_old_fields() {
+    void a_change_that_reaches_no_other_owner_is_kept_along_with_the_old_fields() {
         missPurge();
-        others.forEach(nodes::silentlyDown);
+        nodes.lost = ANSWERS;
         others.forEach(nodes::down);
 
         change();
@@ -103,8 +222,42 @@ class PurgedDocumentsTest {
     /** Sends a change to the restored owner, and lets the replicas converge. */
     private void change() {
         assertThat(nodes.put(restored, increment("new"))).isInstanceOf(PutOutcome.Written.class);
+        converge();
+    }
+
+    private void converge() {
         nodes.heal();
         nodes.pass(6 * SETTLE_MILLIS);
+    }
+
+    /** The first owner restarts without a purge, and its questions for the fences get no answers. */
+    private void restartUnanswered() {
+        nodes.start(restored);
+        nodes.bucket(KEY.bucket(), ConflictPolicy.MERGE);
+        hearNothing();
+    }
+
+    /** The first owner hears nothing for so long that it seldom repeats its questions. Then only answers are lost. */
+    private void hearNothing() {
+        nodes.lost = flight -> flight.to().equals(restored);
+        nodes.pass(SETTLE_MILLIS);
+        nodes.lost = ANSWERS;
+    }
+
+    private static MiniCluster restartedWithDocument(MiniCluster cluster) {
+        cluster.bucket(KEY.bucket(), ConflictPolicy.MERGE);
+        cluster.send(cluster.owners(KEY).getFirst(), increment("old"));
+        cluster.ids.forEach(cluster::start);
+        return cluster;
+    }
+
+    private static void assertWritesAtOnce(MiniCluster cluster) {
+        cluster.lost = ANSWERS;
+        cluster.bucket(KEY.bucket(), ConflictPolicy.MERGE);
+
+        long request = cluster.send(cluster.owners(KEY).getFirst(), increment("new"));
+
+        assertThat(cluster.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
     }
 
     private void assertOtherOwnersHold(String... json) {
