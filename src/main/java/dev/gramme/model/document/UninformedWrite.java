@@ -61,13 +61,14 @@ final class UninformedWrite {
      * Returns the document after the write was carried out again.
      *
      * <p>The client may have read a sum that the document has forgotten since. Nobody can then tell whether it has
-     * edited that number, and a reset would also cancel increments that it has not read. So the number's increments
-     * stay as they are, and so do its values if the write has set one. Only the other fields are settled.
+     * edited that number, and a reset would also cancel increments that it has not read. So that tally stays as it is,
+     * and so do the number's values if the write has set one. The other tallies of that number are still reset.
      */
     Document settled() {
         CausalContext seen = write.read().join(document.changes().readBefore(write.read()));
+        Predicate<Tally> isRemembered = tally -> tally.remembersSumIn(write.read()) && tally.remembersSumIn(seen);
         Set<String> skipped = document.tallies().stream()
-                .filter(tally -> !tally.remembersSumIn(write.read()) || !tally.remembersSumIn(seen))
+                .filter(isRemembered.negate())
                 .map(Tally::path)
                 .collect(Collectors.toSet());
         if (skipped.isEmpty()) {
@@ -78,37 +79,63 @@ final class UninformedWrite {
                 .map(part -> part.leaf().path())
                 .filter(skipped::contains)
                 .collect(Collectors.toSet());
-        Document numbers = only(rewritten::contains, skipped::contains);
-        Document others = only(path -> !rewritten.contains(path), path -> !skipped.contains(path));
+        Predicate<Tally> isSettled = isRemembered.and(tally -> !rewritten.contains(tally.path()));
+        Document numbers = only(rewritten::contains, isSettled.negate());
+        Document others = only(path -> !rewritten.contains(path), isSettled);
         Document rest = new UninformedWrite(others, write, repeated).carriedOutAgain();
+        Stream<Tally> unsettled = numbers.tallies().stream()
+                .map(tally -> isRemembered.test(tally) ? replacedByRewrite(tally, numbers.parts(), seen) : tally);
         return Document.of(
                 document.context(),
                 Stream.concat(rest.parts().stream(), withRemovalsPassedOn(numbers))
                         .toList(),
-                Stream.concat(rest.tallies().stream(), numbers.tallies().stream())
-                        .toList(),
+                Stream.concat(rest.tallies().stream(), unsettled).toList(),
                 document.changes());
     }
 
     /**
+     * Resets what the client had read of a tally whose number stays rewritten, because the write's value includes those
+     * increments. If another replica has withdrawn that value, they count until a change removes it.
+     */
+    private Tally replacedByRewrite(Tally tally, List<Part> parts, CausalContext seen) {
+        Tally replaced = tally;
+        for (Part own : parts) {
+            if (own.written().equals(stamp) && own.leaf().path().equals(tally.path())) {
+                boolean isWithdrawn =
+                        own.removals().stream().anyMatch(removal -> repeated.isSameChange(removal.by(), stamp));
+                List<Stamp> changes = isWithdrawn
+                        ? deliberateRemovalsOf(own).stream().map(Removal::by).toList()
+                        : List.of(stamp);
+                for (Stamp change : changes) {
+                    replaced = replaced.resetBy(change.dot(), seen, tally.lastKnownIn(seen));
+                }
+            }
+        }
+        return replaced;
+    }
+
+    /**
      * Handles the numbers that can't be settled. A later change may have removed the value that the write has set. The
-     * values that the write's client had read would then reappear in its place, so they get that removal too. Removals
-     * by another uninformed write don't count, because it may only have rewritten the number.
+     * values that the write's client had read would then reappear in its place, so they get that removal too.
      */
     private Stream<Part> withRemovalsPassedOn(Document numbers) {
         ReadDocument read = numbers.readBy(write.read());
         ByPath<Part> parts = ByPath.ofParts(numbers.parts());
-        Set<Dot> uninformed = document.changes().uninformed();
         for (Part own : numbers.parts()) {
-            for (Removal removal : own.removals()) {
-                if (own.written().equals(stamp)
-                        && !repeated.isSameChange(removal.by(), stamp)
-                        && !uninformed.contains(removal.by().dot())) {
-                    passOn(removal, own, parts, read);
-                }
+            if (own.written().equals(stamp)) {
+                deliberateRemovalsOf(own).forEach(removal -> passOn(removal, own, parts, read));
             }
         }
         return parts.toList().stream();
+    }
+
+    /** Leaves out the removals by this write, and by other uninformed ones, which may only have rewritten the part. */
+    private List<Removal> deliberateRemovalsOf(Part own) {
+        Set<Dot> uninformed = document.changes().uninformed();
+        return own.removals().stream()
+                .filter(removal -> !repeated.isSameChange(removal.by(), stamp)
+                        && !uninformed.contains(removal.by().dot()))
+                .toList();
     }
 
     private void passOn(Removal removal, Part own, ByPath<Part> parts, ReadDocument read) {
@@ -118,15 +145,13 @@ final class UninformedWrite {
                         : part);
     }
 
-    private Document only(Predicate<String> partsAt, Predicate<String> talliesAt) {
+    private Document only(Predicate<String> partsAt, Predicate<Tally> tallies) {
         return new Document(
                 document.context(),
                 document.parts().stream()
                         .filter(part -> partsAt.test(part.leaf().path()))
                         .toList(),
-                document.tallies().stream()
-                        .filter(tally -> talliesAt.test(tally.path()))
-                        .toList(),
+                document.tallies().stream().filter(tallies).toList(),
                 document.changes());
     }
 

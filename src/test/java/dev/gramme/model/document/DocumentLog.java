@@ -46,15 +46,11 @@ public record DocumentLog(
                         part -> part.written().dot(), part -> part.leaf().text()));
     }
 
-    /** Selects the increments that a version counts in numbers whose sum in this context it has forgotten. */
+    /** Selects the increments that a version counts in tallies whose sum in this context it has forgotten. */
     public static Predicate<Dot> incrementsOfForgottenSums(Version version, CausalContext read) {
         Document document = DocumentState.documentOf(version);
-        List<String> paths = document.tallies().stream()
-                .filter(tally -> !tally.remembersSumIn(read))
-                .map(Tally::path)
-                .toList();
         return dot -> document.tallies().stream()
-                .anyMatch(tally -> paths.contains(tally.path()) && tally.keepsIn(document.context(), dot));
+                .anyMatch(tally -> !tally.remembersSumIn(read) && tally.keepsIn(document.context(), dot));
     }
 
     /**

@@ -225,6 +225,30 @@ class LateSettlementTest {
         assertHealsTo("{'n':" + count + ",'z':0}");
     }
 
+    @ParameterizedTest
+    @CsvSource({"put,false,1211", "delete,false,1100", "put and delete,false,100", "put and delete,true,100"})
+    void a_forgotten_sum_does_not_keep_the_increments_of_other_actors(String writes, boolean isWithdrawn, int count) {
+        writer.patch(json("{'increment':{'/n':100}}"));
+        source.receive(writer);
+        CausalContext seen = read(false);
+        writer.patch(json("{'increment':{'/n':1000}}"));
+        time.wallMillis += RetryWindow.DAY_MILLIS * 3 / 4;
+        if (writes.startsWith("put")) {
+            writer.put(json("{'n':111}"), seen);
+        }
+        if (isWithdrawn) {
+            source.receive(writer);
+        }
+        if (writes.endsWith("delete")) {
+            writer.delete(writes.equals("delete") ? seen : writer.context());
+        }
+        source.patch(json("{'increment':{'/n':100}}"));
+        // The writer forgets the sum that the client had read of its own tally, but not the write.
+        time.wallMillis += RetryWindow.DAY_MILLIS / 2;
+        writer.patch(json("{'set':{'/z':0}}"));
+        assertHealsTo("{'n':" + count + ",'z':0}");
+    }
+
     @Test
     void a_settled_number_stays_right_when_the_sum_that_was_read_is_forgotten_before_the_put() {
         CausalContext seen = read(true);

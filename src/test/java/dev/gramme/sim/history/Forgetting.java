@@ -168,9 +168,9 @@ public final class Forgetting {
     }
 
     /**
-     * Returns what these increments add up to in each version that had forgotten the sum that the client of a put or
-     * delete had read, before that write arrived. It leaves out increments that the version no longer counts, and those
-     * that a node had when it applied the write.
+     * Returns what these increments may add up to in tallies whose sum, as the client of a put or delete had read it,
+     * some version had forgotten before that write arrived. Each actor's sum may be forgotten in another version. It
+     * leaves out increments that the version no longer counts, and those that a node had when it applied the write.
      */
     public LongStream sumsForgottenBefore(DocumentChange write, List<DocumentChange> increments, long untilNanos) {
         Key key = write.write().key();
@@ -192,22 +192,33 @@ public final class Forgetting {
                 }
             }
         }
-        return memory.births().stream()
+        List<Predicate<Dot>> versions = memory.births().stream()
                 .filter(birth -> birth.atNanos() <= untilNanos)
                 .filter(birth -> writes.stream()
                         .map(Copy::dot)
                         .noneMatch(memory.logOf(birth).context()::covers))
-                .mapToLong(birth -> {
-                    Predicate<Dot> isKept = DocumentLog.incrementsOfForgottenSums(
-                            birth.version(), write.write().seen().context());
-                    return byDot.keySet().stream()
-                            .filter(isKept)
+                .map(birth -> DocumentLog.incrementsOfForgottenSums(
+                        birth.version(), write.write().seen().context()))
+                .toList();
+        Set<Set<DocumentChange>> kept = new HashSet<>(Set.of(Set.of()));
+        for (long actor :
+                byDot.keySet().stream().mapToLong(Dot::actor).distinct().toArray()) {
+            List<Set<DocumentChange>> ofOthers = List.copyOf(kept);
+            for (Predicate<Dot> isKept : versions) {
+                for (Set<DocumentChange> others : ofOthers) {
+                    Set<DocumentChange> all = new HashSet<>(others);
+                    byDot.keySet().stream()
+                            .filter(isKept.and(dot -> dot.actor() == actor))
                             .map(byDot::get)
-                            .distinct()
-                            .mapToLong(DocumentChange::amount)
-                            .sum();
-                })
-                .filter(sum -> sum > 0);
+                            .forEach(all::add);
+                    kept.add(all);
+                }
+            }
+        }
+        return kept.stream()
+                .mapToLong(all -> all.stream().mapToLong(DocumentChange::amount).sum())
+                .filter(sum -> sum > 0)
+                .sorted();
     }
 
     /** Returns how many nodes have applied a change of a document. */
