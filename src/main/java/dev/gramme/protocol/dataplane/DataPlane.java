@@ -194,7 +194,9 @@ public final class DataPlane {
         if (isReady) {
             dispatch(event, context, out);
         }
-        return eventEnds(event, isBundle, context, out);
+        // A peer's batch that has waited here begins in a later event. If it is refused, its records must go on to the
+        // next coordinator together.
+        return eventEnds(event, isBundle || parts.replica.hasBatchBegun(), context, out);
     }
 
     /**

@@ -32,6 +32,9 @@ final class RecordBundles {
 
     private record Destination(NodeId node, String bucket, Bytes key) {}
 
+    /** A bundle of replies is delivered to one data loop of its node. */
+    private record Requester(NodeId node, int loop) {}
+
     /** By the id of a joined write, the ids of all its parts. */
     private final Map<WriteId, List<WriteId>> joinedWrites = new HashMap<>();
 
@@ -59,7 +62,7 @@ final class RecordBundles {
         List<DataEffect.Persist> writes = new ArrayList<>();
         Map<Destination, List<Message.KeyRequest>> requests = new LinkedHashMap<>();
         long lastDeadline = Long.MIN_VALUE;
-        Map<NodeId, List<Message.KeyReply>> replies = new LinkedHashMap<>();
+        Map<Requester, List<Message.KeyReply>> replies = new LinkedHashMap<>();
         for (DataEffect effect : effects) {
             Key record = recordOf(effect);
             if (effect instanceof DataEffect.Persist write) {
@@ -79,7 +82,8 @@ final class RecordBundles {
                 lastDeadline = Math.max(lastDeadline, deadline);
             } else if (withReplies
                     && effect instanceof DataEffect.Send(NodeId to, Message.KeyReply reply, long deadline)) {
-                replies.computeIfAbsent(to, first -> new ArrayList<>()).add(reply);
+                Requester requester = new Requester(to, RequestIds.loopOf(reply.id(), Integer.MAX_VALUE));
+                replies.computeIfAbsent(requester, first -> new ArrayList<>()).add(reply);
             } else {
                 bundled.add(effect);
             }
@@ -87,8 +91,8 @@ final class RecordBundles {
         join(writes, bundled);
         long deadlineNanos = lastDeadline;
         requests.forEach((to, all) -> send(to.node(), all, deadlineNanos, bundled));
-        replies.forEach((to, all) ->
-                bundled.add(new DataEffect.Send(to, all.size() == 1 ? all.getFirst() : new Message.Replies(all))));
+        replies.forEach((to, all) -> bundled.add(
+                new DataEffect.Send(to.node(), all.size() == 1 ? all.getFirst() : new Message.Replies(all))));
         return bundled;
     }
 

@@ -18,6 +18,7 @@ final class BatchReadCheck {
     private final PendingStateView stateView;
 
     private List<Key> records = List.of();
+    private boolean hasAnyBegun;
     private boolean isChecked;
     private @Nullable StoreBrokenException failure;
 
@@ -27,14 +28,24 @@ final class BatchReadCheck {
         this.stateView = stateView;
     }
 
+    void eventBegins() {
+        begin(List.of());
+        hasAnyBegun = false;
+    }
+
     /** @param batch the records that the current event writes beneath one key; empty if it has no batch */
     void begin(List<Key> batch) {
+        hasAnyBegun |= !batch.isEmpty();
         // Each put of a forwarded batch announces it when it returns to this node. The first check holds for all.
         if (!batch.equals(records)) {
             records = batch;
             isChecked = false;
             failure = null;
         }
+    }
+
+    boolean hasAnyBegun() {
+        return hasAnyBegun;
     }
 
     List<Key> batchOf(Key key) {

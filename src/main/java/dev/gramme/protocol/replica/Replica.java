@@ -111,7 +111,7 @@ public final class Replica implements LocalReplica {
     /** Call this before each event: see {@link PendingStateView}. */
     public void eventBegins() {
         stateView.eventBegins();
-        batchCheck.begin(List.of());
+        batchCheck.eventBegins();
     }
 
     @Override
@@ -122,6 +122,11 @@ public final class Replica implements LocalReplica {
     @Override
     public List<Key> batchOf(Key key) {
         return batchCheck.batchOf(key);
+    }
+
+    /** Whether a batch has {@linkplain #batchBegins begun} in this event. */
+    public boolean hasBatchBegun() {
+        return batchCheck.hasAnyBegun();
     }
 
     BatchReadCheck batchCheck() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.FullName;
@@ -13,10 +14,12 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
@@ -91,6 +94,16 @@ class RecordBundlesTest {
                         command -> new DataEffect.Send(PEER, new Message.CoordinatePut(1, command, PurgeFence.NONE, 0)))
                 .toList();
         assertEquals(2, bundles.bundle(sends, false).size());
+    }
+
+    @Test
+    void replies_for_different_loops_of_a_peer_stay_apart() {
+        List<DataEffect> replies = IntStream.range(0, 2)
+                .mapToObj(loop -> new RequestIds(loop, 1, 2, new Now(0, 0, 0, Now.Trust.CONFIRMED)))
+                .map(ids -> new Message.CoordinatePutReply(ids.next(RequestOrigin.COORDINATOR), PutOutcome.BATCH_FULL))
+                .<DataEffect>map(reply -> new DataEffect.Send(PEER, reply))
+                .toList();
+        assertEquals(replies, bundles.bundle(replies, true));
     }
 
     @Test

@@ -69,6 +69,9 @@ public final class Coordinator {
     /** Writes over smaller values reserve nothing for them, so they are served even if memory is short. */
     private static final int UNCOUNTED_BYTES = 16 << 10;
 
+    private static final PutOutcome.Failed NO_FENCES =
+            new PutOutcome.Failed(Failure.UNAVAILABLE, "this node has not heard from the other owners: try again");
+
     private final CoordinatorContext context;
     private final OperationTable operations;
     private final ForwardedPutFilter forwardedPuts;
@@ -288,29 +291,15 @@ public final class Coordinator {
         if (request.isRead() && context.proposer().look(request, event, context)) {
             return;
         }
-        if (refusal == null) {
-            refusal = ForwardedCommand.needsFences(request, event.cluster())
-                    ? awaitFences(request, event)
-                    : begin(request, event, context);
+        if (refusal == null && ForwardedCommand.needsFences(request, event.cluster()) && !operations.isFull()) {
+            ForwardedCommand.start(
+                    request, List.of(context.self()), /* isRefusedHere= */ false, NO_FENCES, event, context);
+        } else if (refusal == null) {
+            refusal = begin(request, event, context);
         }
         if (refusal != null) {
             request.refuse(refusal, context, event);
         }
-    }
-
-    /**
-     * Lets a peer's change wait for the owners' fences, and returns null. A batch is refused at once instead: later
-     * refusals of its records would reach the peer one by one, and so would not go on to the next coordinator together.
-     */
-    private PutOutcome.@Nullable Failed awaitFences(CommandRequest request, EventContext event) {
-        PutOutcome.Failed refusal =
-                new PutOutcome.Failed(Failure.UNAVAILABLE, "this node has not heard from the other owners: try again");
-        if (!context.local().batchOf(request.key()).isEmpty()) {
-            event.cluster().purgeFences().askOwners(request.partition());
-            return refusal;
-        }
-        ForwardedCommand.start(request, List.of(context.self()), /* isRefusedHere= */ false, refusal, event, context);
-        return null;
     }
 
     /**

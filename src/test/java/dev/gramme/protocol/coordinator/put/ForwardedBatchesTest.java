@@ -14,7 +14,9 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeReply;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** A batch has more records than the queues have room for. Once it is admitted, it must stay whole. */
 class ForwardedBatchesTest {
     private static final int ROOM = 2;
+    private static final RequestOptions SLOPPY = MiniCluster.options(0, 1, false, 10_000);
 
     private final MiniCluster nodes = new MiniCluster(
             4, 4, 3, PlaneSettings.builder().requests(ROOM, ROOM).build());
@@ -47,10 +50,40 @@ class ForwardedBatchesTest {
     }
 
     @Test
-    void documents_pass_over_a_restarted_owner_that_needs_the_fences() {
+    void documents_wait_together_at_a_restarted_owner() {
         restartFirstOwnerWithDocument();
 
-        assertThat(coordinatorsOfBatch()).containsOnly(owners.get(1));
+        assertThat(coordinatorsOfBatch()).containsOnly(owners.getFirst());
+    }
+
+    @Test
+    void a_strict_batch_of_documents_is_written_right_after_all_owners_have_started() {
+        restartFirstOwnerWithDocument();
+        owners.forEach(nodes::start);
+        nodes.bucket("b", ConflictPolicy.MERGE);
+
+        send(asked, MiniCluster.options(0, 2, true, 10_000));
+        nodes.heal();
+
+        assertThat(coordinators()).containsOnly(owners.getFirst());
+    }
+
+    @Test
+    void documents_that_are_refused_after_their_wait_go_on_in_one_message() {
+        restartFirstOwnerWithDocument();
+        send(asked, SLOPPY);
+        List<Message> forwarded = new ArrayList<>();
+        nodes.lost = flight -> {
+            if (flight.from().equals(asked) && flight.to().equals(owners.get(1))) {
+                forwarded.add(flight.message());
+            }
+            return false;
+        };
+        nodes.disks.get(owners.getFirst()).writable = false;
+
+        assertThat(coordinators()).containsOnly(owners.get(1));
+        assertThat(forwarded).hasAtLeastOneElementOfType(Message.Requests.class);
+        assertThat(forwarded).doesNotHaveAnyElementsOfTypes(Message.CoordinatePut.class);
     }
 
     @Test
@@ -84,11 +117,18 @@ class ForwardedBatchesTest {
     }
 
     private List<NodeId> coordinatorsOfBatchAt(NodeId node) {
-        RequestOptions options = MiniCluster.options(0, 1, false, 10_000);
+        send(node, SLOPPY);
+        return coordinators();
+    }
+
+    private void send(NodeId node, RequestOptions options) {
         nodes.sendTogether(
                 node,
                 records.stream().map(key -> write(key).withOptions(options)).toList());
-        nodes.pass(options.timeoutMillis() + 10);
+    }
+
+    private List<NodeId> coordinators() {
+        nodes.pass(SLOPPY.timeoutMillis() + 10);
         assertThat(nodes.puts.values()).hasSameSizeAs(records).hasOnlyElementsOfType(PutOutcome.Written.class);
         return nodes.puts.values().stream()
                 .map(outcome -> ((PutOutcome.Written) outcome).coordinator())
