@@ -6,6 +6,9 @@ import java.util.Arrays;
  * The timer queue of {@link OperationTable}: a binary min-heap of wake-up times, each with the id of an operation. It
  * holds ids, not operations, so an operation that has ended can be garbage-collected at once. Entries are never
  * cancelled; a stale one leaves the heap once it is the earliest.
+ *
+ * <p>Entries with the same time leave in the order of their ids. The puts of a batch then wake one after the other,
+ * which their writes need to share a log entry.
  */
 final class Deadlines {
     private long[] atNanos = new long[64];
@@ -20,7 +23,7 @@ final class Deadlines {
         int hole = size++;
         while (hole > 0) {
             int parent = (hole - 1) / 2;
-            if (atNanos[parent] <= nanos) {
+            if (isBefore(parent, nanos, id)) {
                 break;
             }
             atNanos[hole] = atNanos[parent];
@@ -29,6 +32,10 @@ final class Deadlines {
         }
         atNanos[hole] = nanos;
         ids[hole] = id;
+    }
+
+    private boolean isBefore(int index, long nanos, long id) {
+        return atNanos[index] < nanos || (atNanos[index] == nanos && ids[index] < id);
     }
 
     boolean isEmpty() {
@@ -56,10 +63,10 @@ final class Deadlines {
         int hole = 0;
         while (2 * hole + 1 < size) {
             int child = 2 * hole + 1;
-            if (child + 1 < size && atNanos[child + 1] < atNanos[child]) {
+            if (child + 1 < size && isBefore(child + 1, atNanos[child], ids[child])) {
                 child++;
             }
-            if (nanos <= atNanos[child]) {
+            if (!isBefore(child, nanos, id)) {
                 break;
             }
             atNanos[hole] = atNanos[child];

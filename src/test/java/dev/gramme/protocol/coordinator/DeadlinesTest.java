@@ -28,4 +28,15 @@ class DeadlinesTest {
         }
         assertFalse(deadlines.isDue(Long.MAX_VALUE));
     }
+
+    @Test
+    void the_puts_of_two_batches_that_are_due_together_do_not_interleave() {
+        Deadlines deadlines = new Deadlines();
+        for (long id = 0; id < 8; id++) {
+            deadlines.add(5, id);
+        }
+        for (long id = 0; id < 8; id++) {
+            assertEquals(id, deadlines.poll());
+        }
+    }
 }
