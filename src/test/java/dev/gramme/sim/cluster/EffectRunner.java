@@ -231,8 +231,23 @@ final class EffectRunner {
                         && running.topology().serves(member)
                         && (running.view().isCurrent() || running.view().isCurrentInSite());
                 removals.tookEffect(member, trustsOldRing, nowNanos);
+                boolean hasHeard = cluster.node(member).process() instanceof NodeProcess informed
+                        && !informed.topology().serves(member);
+                if (!hasHeard && excludesMostOfSite(proposal, topology.settled(), member)) {
+                    removals.tookMostOfSite(member, nowNanos);
+                }
             }
         }
+    }
+
+    private boolean excludesMostOfSite(Proposal proposal, Ring ring, NodeId member) {
+        if (!cluster.sites().areApart() || !ring.members().containsKey(member)) {
+            return false;
+        }
+        List<NodeId> site = ring.memberIds().stream()
+                .filter(other -> ring.zoneOf(other).equals(ring.zoneOf(member)))
+                .toList();
+        return 2 * site.stream().filter(proposal.excluded()::contains).count() > site.size();
     }
 
     /** Stops a node that is no longer a member, as the control plane asks. It must never stop a member. */

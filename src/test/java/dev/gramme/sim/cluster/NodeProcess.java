@@ -8,6 +8,7 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
@@ -335,10 +336,12 @@ public final class NodeProcess {
                 cluster.reachableQuorums().watch(this, cluster.quorums().sent(command), answer);
         long request = requests.put(loop, outcome -> {
             if (outcome instanceof PutOutcome.Written) {
+                boolean isLocal = command.options().quorum() == Quorum.LOCAL;
                 cluster.history()
                         .losses()
                         .removals()
-                        .acknowledged(node.id(), asked, cluster.timeline().nowNanos());
+                        .acknowledged(
+                                node.id(), isLocal, asked, cluster.timeline().nowNanos());
             }
             cluster.leases().answered(command, outcome);
             cluster.completeBackups().answered(this, command, outcome, asked);

@@ -57,7 +57,10 @@ public enum Excuse {
     HELD_OUTSIDE_RING,
     /** The same, but the member at {@code --url} knew none of those nodes, so the backup could not warn. */
     HELD_BY_UNKNOWN_NODE,
-    /** A member that is removed while it is cut off serves stale reads ({@code replace-a-node.md}). */
+    /**
+     * A member that is removed while it is cut off serves stale reads ({@code replace-a-node.md}). So does, in local
+     * quorums, a removed site that is restarted ({@code sites.md}).
+     */
     REMOVED_WHILE_CUT_OFF,
     /** The promise holds only once all members are upgraded ({@code upgrade.md}). */
     OLDER_MEMBER,

@@ -71,6 +71,10 @@ public final class History {
         return readsOfLostBuckets.contains(new Start(read.asked(), read.invokedNanos()));
     }
 
+    public boolean isLocal(Read read) {
+        return sitesOfLocalRequests.containsKey(new Start(read.asked(), read.invokedNanos()));
+    }
+
     /** Returns whether the quorums of a write and a read have an owner in common. */
     public boolean quorumsMeet(Write.Attempt write, Read read) {
         String site = sitesOfLocalRequests.get(new Start(write.asked(), write.invokedNanos()));

@@ -170,7 +170,7 @@ class LossesTest {
         assertThat(excuseForMissing(WRITE, 1, 3)).isEqualTo(Excuse.COPIES_LOST);
         assertThat(excuseForMissing(WRITE, 2, 3)).isNull();
         assertThat(excuseForMissing(new Dot(8, 1), 1, 3)).isNull();
-        assertThat(losses.removals().hide(FIRST, 11, 12)).isFalse();
+        assertThat(losses.removals().hide(FIRST, false, 11, 12)).isFalse();
     }
 
     @Test
@@ -178,15 +178,40 @@ class LossesTest {
         restartBeforeRemoval();
         Removals removals = losses.removals();
         removals.tookEffect(FIRST, /* trustsOldRing= */ true, 10);
-        removals.acknowledged(FIRST, 11, 12);
+        removals.acknowledged(FIRST, false, 11, 12);
         removals.started(FIRST, 13);
-        removals.acknowledged(FIRST, 14, 15);
+        removals.acknowledged(FIRST, false, 14, 15);
 
         assertThat(excuseForMissing(WRITE, 1, 11)).isEqualTo(Excuse.COPIES_LOST);
         assertThat(excuseForMissing(WRITE, 1, 14)).isNull();
-        assertThat(removals.hide(FIRST, 11, 12)).isTrue();
-        assertThat(removals.hide(FIRST, 9, 12)).isFalse();
-        assertThat(removals.hide(FIRST, 11, 14)).isFalse();
+        assertThat(removals.hide(FIRST, false, 11, 12)).isTrue();
+        assertThat(removals.hide(FIRST, false, 9, 12)).isFalse();
+        assertThat(removals.hide(FIRST, false, 11, 14)).isFalse();
+    }
+
+    @Test
+    void a_removed_site_that_restarts_is_excused_only_in_local_quorums_and_until_it_hears_of_the_removal() {
+        losses.inspectDisksWith(new OtherOwner(true));
+        losses.record(FIRST, Losses.Kind.REMOVED, 1);
+        Removals removals = losses.removals();
+        removals.tookEffect(FIRST, /* trustsOldRing= */ false, 5);
+        removals.tookMostOfSite(FIRST, 5);
+        removals.started(FIRST, 6);
+        removals.acknowledged(FIRST, /* isLocal= */ false, 7, 8);
+        assertThat(excuseForMissing(WRITE, 1, 7)).isNull();
+
+        removals.acknowledged(FIRST, /* isLocal= */ true, 11, 12);
+        removals.stoppedServing(FIRST, 13);
+        removals.acknowledged(FIRST, /* isLocal= */ true, 14, 15);
+
+        assertThat(excuseForMissing(WRITE, 1, 11)).isEqualTo(Excuse.COPIES_LOST);
+        assertThat(excuseForMissing(WRITE, 2, 11)).isNull();
+        assertThat(excuseForMissing(new Dot(8, 1), 1, 11)).isNull();
+        assertThat(excuseForMissing(WRITE, 1, 14)).isNull();
+        assertThat(removals.hide(FIRST, /* isLocalRead= */ true, 9, 12)).isTrue();
+        assertThat(removals.hide(FIRST, /* isLocalRead= */ false, 9, 12)).isFalse();
+        assertThat(removals.hide(FIRST, /* isLocalRead= */ true, 4, 12)).isFalse();
+        assertThat(removals.hide(FIRST, /* isLocalRead= */ true, 9, 14)).isFalse();
     }
 
     private void restartBeforeRemoval() {

@@ -10,14 +10,26 @@ import java.util.Set;
  * Members that run again before their forced removal takes effect. The removal also loses the copies that they have
  * taken since they went down. A member that is removed while it runs and is cut off is <em>unaware</em>: until it hears
  * of the removal or restarts, it serves stale reads and takes writes that nobody else sees ({@code replace-a-node.md}).
+ *
+ * <p>Members that are removed with most of their site are unaware even after a restart, but only in local quorums, for
+ * which they confirm their old ring to each other ({@code sites.md}).
  */
 public final class Removals {
-    private record Unaware(long fromNanos, long untilNanos) {}
+    private record Unaware(long fromNanos, long untilNanos) {
+        Unaware endedBy(long nanos) {
+            return new Unaware(fromNanos, Math.min(untilNanos, nanos));
+        }
+
+        boolean holds(long stillAtNanos, long alreadyAtNanos) {
+            return fromNanos <= alreadyAtNanos && stillAtNanos <= untilNanos;
+        }
+    }
 
     private final Losses losses;
     private final Set<NodeId> restarted = new HashSet<>();
     private final Set<NodeId> gone = new HashSet<>();
     private final Map<NodeId, Unaware> unaware = new HashMap<>();
+    private final Map<NodeId, Unaware> unawareInSite = new HashMap<>();
 
     Removals(Losses losses) {
         this.losses = losses;
@@ -27,7 +39,7 @@ public final class Removals {
         if (losses.removed().contains(node)) {
             restarted.add(node);
         }
-        stoppedServing(node, nowNanos);
+        unaware.computeIfPresent(node, (same, time) -> time.endedBy(nowNanos));
     }
 
     /** Records that a node reads by a ring without this member. Only the first one to do so counts. */
@@ -40,28 +52,34 @@ public final class Removals {
         }
     }
 
+    /** Records that the same change has removed a majority of the member's site, and that the member has not heard. */
+    public void tookMostOfSite(NodeId member, long nowNanos) {
+        unawareInSite.putIfAbsent(member, new Unaware(nowNanos, Losses.NEVER));
+    }
+
     public void stoppedServing(NodeId node, long nowNanos) {
-        unaware.computeIfPresent(
-                node, (same, time) -> new Unaware(time.fromNanos, Math.min(time.untilNanos, nowNanos)));
+        unaware.computeIfPresent(node, (same, time) -> time.endedBy(nowNanos));
+        unawareInSite.computeIfPresent(node, (same, time) -> time.endedBy(nowNanos));
     }
 
     /** Records that a node has acknowledged a write. If it is unaware, the copies on its side are lost at once. */
-    public void acknowledged(NodeId by, long askedNanos, long nowNanos) {
-        if (wasUnaware(by, askedNanos, nowNanos)) {
+    public void acknowledged(NodeId by, boolean isLocal, long askedNanos, long nowNanos) {
+        if (wasUnaware(by, isLocal, askedNanos, nowNanos)) {
             losses.removed().stream()
-                    .filter(member -> wasUnaware(member, askedNanos, nowNanos))
+                    .filter(member -> wasUnaware(member, isLocal, askedNanos, nowNanos))
                     .forEach(member -> losses.record(member, Losses.Kind.REMOVED, nowNanos));
         }
     }
 
     /** Whether the reader was unaware when a read began, and had been removed before the write was acknowledged. */
-    public boolean hide(NodeId reader, long writtenNanos, long readFromNanos) {
-        return wasUnaware(reader, readFromNanos, writtenNanos);
+    public boolean hide(NodeId reader, boolean isLocalRead, long writtenNanos, long readFromNanos) {
+        return wasUnaware(reader, isLocalRead, readFromNanos, writtenNanos);
     }
 
-    private boolean wasUnaware(NodeId node, long stillAtNanos, long alreadyAtNanos) {
-        return unaware.get(node) instanceof Unaware time
-                && time.fromNanos <= alreadyAtNanos
-                && stillAtNanos <= time.untilNanos;
+    private boolean wasUnaware(NodeId node, boolean isLocal, long stillAtNanos, long alreadyAtNanos) {
+        return (unaware.get(node) instanceof Unaware time && time.holds(stillAtNanos, alreadyAtNanos))
+                || (isLocal
+                        && unawareInSite.get(node) instanceof Unaware inSite
+                        && inSite.holds(stillAtNanos, alreadyAtNanos));
     }
 }

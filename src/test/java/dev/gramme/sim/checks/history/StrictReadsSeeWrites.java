@@ -59,12 +59,14 @@ public final class StrictReadsSeeWrites implements Checker {
                                 && a.strict()
                                 && a.answeredNanos() < read.invokedNanos()
                                 && history.quorumsMeet(a, read)
-                                && binds.test(excuse(read, a, history.losses())));
+                                && binds.test(excuse(read, a, history)));
     }
 
-    private static @Nullable Excuse excuse(Read read, Write.Attempt attempt, Losses losses) {
+    private static @Nullable Excuse excuse(Read read, Write.Attempt attempt, History history) {
+        Losses losses = history.losses();
         if (read.asked() instanceof NodeId reader
-                && losses.removals().hide(reader, attempt.answeredNanos(), read.invokedNanos())) {
+                && losses.removals()
+                        .hide(reader, history.isLocal(read), attempt.answeredNanos(), read.invokedNanos())) {
             return Excuse.REMOVED_WHILE_CUT_OFF;
         }
         return losses.excuseForMissing(
