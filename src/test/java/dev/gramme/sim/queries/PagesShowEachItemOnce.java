@@ -1,5 +1,6 @@
 package dev.gramme.sim.queries;
 
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
@@ -76,6 +77,7 @@ public final class PagesShowEachItemOnce {
         private final boolean isLinearizable;
         private final List<Put> replicated;
         private final List<Item> examined = new ArrayList<>();
+        private final List<Key> unconfirmedMisses = new ArrayList<>();
 
         private Answer(Search search, @Nullable Item start, Reservation memory) {
             this.search = search;
@@ -96,6 +98,12 @@ public final class PagesShowEachItemOnce {
         public boolean take(Item item, Item inIndex, boolean passesFilter) {
             require(passesFilter == search.passesFilter(item), "misapplies its filter");
             return memory.take(item.itemBytes()) && examined.add(inIndex);
+        }
+
+        void noteRead(Key key, GetOutcome outcome) {
+            if (outcome instanceof GetOutcome.Read read && read.isUnconfirmedMiss()) {
+                unconfirmedMisses.add(key);
+            }
         }
 
         void check(ItemPage page) {
@@ -193,10 +201,15 @@ public final class PagesShowEachItemOnce {
             }
             Predicate<Holdings> holders = Holdings.withKey(search.stored().keyOf(current.item))
                     .or(Holdings.withKey(search.listedKeyOf(current.item)));
+            // A condition that names a whole key is a get, which may reach no owner and then marks the response. An
+            // index entry shows that its item should exist, so a query of an index must fail instead.
+            boolean isMarkedMiss = search.index() == null
+                    && unconfirmedMisses.contains(search.stored().keyOf(current.item));
             // A sloppy listing asks only owners, but settles for one, even if it is new or has just lost its disk.
             if (search.stored().table().isAlwaysWritable()
                     && !search.isConsistent()
-                    && (!ring.hasLasted()
+                    && (isMarkedMiss
+                            || !ring.hasLasted()
                             || cluster.history().losses().excuseForLosing(holders, 1, beganNanos, beganNanos)
                                     != null)) {
                 return Excuse.SLOPPY_QUORUM;

@@ -192,6 +192,7 @@ public final class QueriedTable {
                 search.page(reader, start, answer).read(memory),
                 process,
                 timeline,
+                answer::noteRead,
                 page -> {
                     answer.check(page);
                     if (page.lastEvaluatedKey() instanceof Item last
