@@ -191,6 +191,7 @@ final class Hindrances {
         ClusterView view = node.process().view();
         addIf(!view.takesRequests(id) || !view.serves(asked.node()), node, Excuse.NOT_IN_RING);
         addIf(hasForgottenPurge(node) || wasNotToldOfPurge(node, view.topology()), node, Excuse.NODE_RETURNING);
+        addIf(!request.isPut() && awaitsPurgeWitness(node, view.topology()), node, Excuse.NODE_RETURNING);
         if (request.isStrict() && (request.isPut() || isAsked(node))) {
             boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
             addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
@@ -221,6 +222,22 @@ final class Hindrances {
         return cluster.nodes().stream()
                 .anyMatch(
                         other -> other.disk().visible().promisedFence(partition).isNewerThan(known));
+    }
+
+    /** Gets ignore an owner's answers until it has settled a missed purge. For that, a majority may be too few. */
+    private boolean awaitsPurgeWitness(SimNode node, Topology topology) {
+        NodeId id = node.id();
+        int partition = request.partition();
+        if (!cluster.history().losses().hasLostData(id) || !topology.settled().owns(id, partition)) {
+            return false;
+        }
+        PurgeInquiries inquiries = cluster.reachableQuorums().purgeInquiries();
+        return inquiries.awaitsWitness(
+                id,
+                partition,
+                node.disk().durable().promisedFence(partition),
+                topology.remainingOwners(partition, id),
+                other -> cluster.node(other).isWorking() && cluster.network().isConnected(id, other));
     }
 
     /** A wiped sole owner can't tell a joining node of its last purge, but may have told another one before. */

@@ -10,6 +10,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.availability.ActiveFaults;
 import dev.gramme.sim.availability.ForwardBacklogs;
 import dev.gramme.sim.availability.PlainRequest;
+import dev.gramme.sim.availability.PurgeInquiries;
 import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.availability.SlowReplicas;
 import dev.gramme.sim.availability.WatchedRequest;
@@ -40,6 +41,7 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
     private final Recoveries recoveries;
     private final ForwardBacklogs backlogs = new ForwardBacklogs();
     private final SlowReplicas slowReplicas = new SlowReplicas();
+    private final PurgeInquiries purgeInquiries = new PurgeInquiries();
     private final Set<WatchedRequest> inFlight = new LinkedHashSet<>();
     private boolean hasBegun;
 
@@ -57,6 +59,10 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
 
     public Recoveries recoveries() {
         return recoveries;
+    }
+
+    public PurgeInquiries purgeInquiries() {
+        return purgeInquiries;
     }
 
     private void poll() {
@@ -88,6 +94,7 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
                 backlogs.sent(from, to, message, lateOrLost, cluster.timeline().nowNanos());
                 slowReplicas.sent(
                         from, to, message, lateOrLost, cluster.timeline().nowNanos());
+                purgeInquiries.sent(from, to, message);
                 inFlight.forEach(request -> request.sent(from, to, message, lateMillis));
                 cluster.strongMajorities().sent(from, to, message, lateMillis);
             }
