@@ -211,8 +211,7 @@ public record BucketProperties(
 
     /** Returns the bucket without an ended stream that has expired. No property is set, so no change is overridden. */
     public BucketProperties without(EndedStream expired) {
-        return combined(property -> this, List.of(), Math.max(time, expired.expiryTime()))
-                .build();
+        return advancedTo(expired.expiryTime());
     }
 
     /** Whether this was the bucket of a table, which nobody uses any more. */
@@ -341,13 +340,18 @@ public record BucketProperties(
     }
 
     /**
-     * Whether these properties are as recent as the index, but neither have it nor {@linkplain #hasDropped rule it
-     * out}. Either another node has just added it, or {@link #merge} began it anew on one side of a network partition,
-     * and the indexes that the other side had set a little earlier have replaced it.
+     * Whether these properties neither have the index nor {@linkplain #hasDropped rule it out}. Another node may have
+     * just added it, or all nodes that knew of it may have crashed before saving it. Or {@link #merge} began it anew on
+     * one side of a network partition, and the indexes that the other side had set a little earlier have replaced it.
      */
     public boolean mayHaveDropped(String name, long createdTime) {
         boolean isPresent = indexes.named(name) instanceof Index index && index.createdTime() == createdTime;
-        return createdTime <= time && !isPresent && !hasDropped(name, createdTime);
+        return !isPresent && !hasDropped(name, createdTime);
+    }
+
+    /** Returns these properties with a {@link #time} of at least this. None is set, so no change is overridden. */
+    public BucketProperties advancedTo(long least) {
+        return combined(property -> this, List.of(), Math.max(time, least)).build();
     }
 
     /**

@@ -245,10 +245,24 @@ final class BucketRegistry {
     /**
      * Settles that the bucket has no other indexes than its present ones. All members must have had this catalogue. A
      * table is left alone, because a change that its strong key holds may not have reached any catalogue yet.
+     *
+     * <p>An index that is newer than the bucket's properties may have been added since the members had them. So the
+     * bucket only advances to its time. If all members come to have that catalogue too, none of them knows the index,
+     * and a later report settles it.
      */
-    void confirmIndexes(String bucket, List<ControlEffect> effects) {
-        if (table.catalogue().get(bucket) instanceof BucketProperties present && present.table() == null) {
+    void confirmIndexes(
+            ControlEvent.UnknownIndexFound found,
+            SortedMap<NodeId, MemberDescriptor> members,
+            List<ControlEffect> effects) {
+        BucketProperties present = table.catalogue().get(found.bucket());
+        if (present == null || present.table() != null) {
+            return;
+        }
+        if (found.createdTime() <= present.time()) {
             changes.addAll(publish(List.of(present.withIndexesConfirmed()), effects));
+        } else if (members.values().stream().noneMatch(OlderCatalogue::isUsedBy)) {
+            // A member with one time for all properties would take this as a change of each of them.
+            changes.addAll(publish(List.of(present.advancedTo(found.createdTime())), effects));
         }
     }
 

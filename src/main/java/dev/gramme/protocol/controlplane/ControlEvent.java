@@ -62,7 +62,7 @@ public sealed interface ControlEvent extends Event {
     record CheckIndexes() implements ControlEvent {}
 
     /** This node has entries of an index that {@linkplain BucketProperties#mayHaveDropped may be dropped}. */
-    record UnknownIndexFound(String bucket) implements ControlEvent {}
+    record UnknownIndexFound(String bucket, long createdTime) implements ControlEvent {}
 
     /** An operator changes the access keys. {@link ControlEffect.Administered} answers. */
     record ChangeAccessKeys(long request, AccessKeyChange change) implements ControlEvent {}

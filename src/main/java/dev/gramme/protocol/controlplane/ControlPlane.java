@@ -221,7 +221,7 @@ public final class ControlPlane {
             case ControlEvent.CheckIndexes ignored -> buckets.requestIndexChecks(now, effects);
             case ControlEvent.UnknownIndexFound found -> {
                 if (messages.tables().haveAllHadOurBuckets()) {
-                    buckets.confirmIndexes(found.bucket(), effects);
+                    buckets.confirmIndexes(found, messages.swim().descriptors(), effects);
                 }
             }
             case ControlEvent.ChangeAccessKeys asked -> {

@@ -98,7 +98,7 @@ public interface Effects {
     void requestIndexCheck();
 
     /** Reports entries of an index that the bucket's properties neither have nor show to be dropped. */
-    void unknownIndexFound(String bucket);
+    void unknownIndexFound(String bucket, long createdTime);
 
     /** Reports the end of a purge round that this node has led. */
     void purgeRoundEnded(PurgeReport purgeReport);

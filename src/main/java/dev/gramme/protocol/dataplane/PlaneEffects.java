@@ -146,8 +146,8 @@ public final class PlaneEffects implements Effects {
     }
 
     @Override
-    public void unknownIndexFound(String bucket) {
-        effects.add(new DataEffect.TellControl(new ControlEvent.UnknownIndexFound(bucket)));
+    public void unknownIndexFound(String bucket, long createdTime) {
+        effects.add(new DataEffect.TellControl(new ControlEvent.UnknownIndexFound(bucket, createdTime)));
     }
 
     @Override

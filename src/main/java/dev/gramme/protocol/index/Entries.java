@@ -67,6 +67,11 @@ public final class Entries {
         return end < 0 ? null : hidden.substring(1, end);
     }
 
+    /** Returns the creation time of the index whose hidden bucket this is. */
+    static long createdTimeOf(String hidden) {
+        return Long.parseLong(hidden.substring(hidden.lastIndexOf(HIDDEN) + 1), TIME_RADIX);
+    }
+
     /** Returns the hidden bucket of an index. */
     public static String bucketOf(String bucket, Index index) {
         return HIDDEN + bucket + HIDDEN + index.name() + HIDDEN + Long.toString(index.createdTime(), TIME_RADIX);
@@ -89,8 +94,7 @@ public final class Entries {
     private static boolean isIndexThat(IndexCondition condition, String hidden, ClusterState cluster) {
         String[] parts = hidden.split(HIDDEN, -1);
         // "#BUCKET#INDEX#TIME" has four parts, the first of them empty. Other hidden buckets hold no index.
-        return parts.length == 4
-                && condition.holds(cluster.bucket(parts[1]), parts[2], Long.parseLong(parts[3], TIME_RADIX));
+        return parts.length == 4 && condition.holds(cluster.bucket(parts[1]), parts[2], createdTimeOf(hidden));
     }
 
     /**

@@ -299,9 +299,11 @@ final class Passes {
                                 .map(marker -> marker.name().sort().text()),
                         stored.sizes.keySet().stream())
                 .filter(hidden -> Entries.mayBeDropped(hidden, event.cluster()))
-                .map(hidden -> Objects.requireNonNull(Entries.indexedBucketOf(hidden)))
                 .distinct()
-                .forEach(event.out()::unknownIndexFound);
+                .forEach(hidden -> event.out()
+                        .unknownIndexFound(
+                                Objects.requireNonNull(Entries.indexedBucketOf(hidden)),
+                                Entries.createdTimeOf(hidden)));
     }
 
     /** Runs on any thread. */

@@ -53,8 +53,9 @@
  * stored in the partition itself, so all owners see it, and the index is built when all partitions have one.
  *
  * <p>A pass also removes the entries of dropped indexes. An unknown index counts as dropped only if the bucket's
- * indexes were set after its creation. A merge of concurrent changes can drop a newer one, so a node that finds such
- * entries has the indexes {@linkplain dev.gramme.model.bucket.BucketProperties#withIndexesConfirmed confirmed}.
+ * indexes were set after its creation. A merge of concurrent changes can drop a newer one, and a crash can lose the
+ * change that created it. So a node that finds such entries has the indexes
+ * {@linkplain dev.gramme.model.bucket.BucketProperties#withIndexesConfirmed confirmed}.
  *
  * <p>Values that arrive in a file transfer bypass the outbox. Their new owner makes a pass instead, once the partition
  * is complete. If it restarts before, the updates of the other owners and the routine check remain.

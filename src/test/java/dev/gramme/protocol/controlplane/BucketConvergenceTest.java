@@ -98,19 +98,67 @@ class BucketConvergenceTest {
                 cluster.at(1).published.get("users").indexes().all().getFirst().createdTime();
 
         // This must not override the change at n5, which the others have yet to hear of.
-        cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users"));
+        cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users", begunAnew));
         cluster.healLinks();
         cluster.run(5_000);
         assertTrue(cluster.at(1).published.get("users").mayHaveDropped("city", begunAnew));
         Indexes agreed = cluster.at(1).published.get("users").indexes();
         assertEquals("town", agreed.all().getFirst().name());
 
-        cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users"));
+        cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users", begunAnew));
         cluster.run(500);
         for (Process process : cluster.running()) {
             assertTrue(process.published.get("users").hasDropped("city", begunAnew));
             assertEquals(agreed, process.published.get("users").indexes());
         }
+    }
+
+    @Test
+    void an_index_whose_creation_was_lost_is_dropped_once_all_members_have_reached_its_time() {
+        cluster.startAll();
+        cluster.run(1_000);
+        change(1, usersWithIndex("city"), BucketProperty.INDEXES);
+        BucketProperties before = cluster.at(1).published.get("users");
+        long lost = before.time() + 1_000;
+
+        for (int report = 0; report < 2; report++) {
+            cluster.run(5_000);
+            assertTrue(cluster.at(1).published.get("users").mayHaveDropped("town", lost));
+            cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users", lost));
+        }
+
+        cluster.run(500);
+        for (Process process : cluster.running()) {
+            assertTrue(process.published.get("users").hasDropped("town", lost));
+            assertEquals(before.indexes(), process.published.get("users").indexes());
+        }
+    }
+
+    @Test
+    void a_new_index_survives_if_its_entries_arrive_before_its_definition() {
+        cluster.startAll();
+        cluster.run(1_000);
+        change(1, usersWithIndex("town"), BucketProperty.INDEXES);
+        cluster.run(5_000);
+        cluster.isolate(5);
+        change(5, usersWithIndex("city"), BucketProperty.INDEXES);
+        BucketProperties added = cluster.at(5).published.get("users");
+
+        for (int report = 0; report < 2; report++) {
+            cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users", added.time()));
+            cluster.run(5_000);
+        }
+        assertEquals(added.time(), cluster.at(1).published.get("users").time());
+
+        cluster.healLinks();
+        cluster.run(5_000);
+        for (Process process : cluster.running()) {
+            assertEquals(added, process.published.get("users"));
+        }
+    }
+
+    private static BucketProperties usersWithIndex(String name) {
+        return BucketProperties.defaults("users", 3).with(Indexes.of(List.of(Index.of(name, List.of("/" + name)))));
     }
 
     private void change(int node, BucketProperties asked, BucketProperty<?> named) {

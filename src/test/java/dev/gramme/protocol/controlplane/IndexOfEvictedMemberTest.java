@@ -28,7 +28,7 @@ class IndexOfEvictedMemberTest extends EvictionFixture {
         commit();
         assertThat(topology().settled().evicted()).isEqualTo(ControlCluster.node(5));
 
-        cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users"));
+        cluster.at(1).handle(new ControlEvent.UnknownIndexFound("users", /* createdTime= */ 1));
         cluster.healLinks();
         run(8);
 

@@ -93,7 +93,7 @@ public interface PartialEffects extends Effects {
     }
 
     @Override
-    default void unknownIndexFound(String bucket) {
+    default void unknownIndexFound(String bucket, long createdTime) {
         throw unexpected("report of an unknown index");
     }
 

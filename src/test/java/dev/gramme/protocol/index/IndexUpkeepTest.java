@@ -3,7 +3,6 @@ package dev.gramme.protocol.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.request.PutCommand;
@@ -23,7 +22,6 @@ import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The evidence that is needed to remove an entry, or to declare an index built. */
@@ -70,19 +68,20 @@ class IndexUpkeepTest {
     }
 
     @Test
-    void an_unknown_index_is_reported_if_the_bucket_has_changed_since_its_creation() {
+    void an_unknown_index_is_reported_and_removed_once_the_indexes_are_confirmed() {
         setIndexes(createdTime, index.built());
         write();
-        setIndexes(createdTime - 1);
         assertThat(unknownIndexes()).isEmpty();
 
-        BucketProperties defaults = BucketProperties.defaults(KEY.bucket(), 3);
-        BucketProperties changed = defaults.with(new Indexes(List.of(), /* wereAny= */ true))
+        setIndexes(createdTime - 1);
+        assertThat(unknownIndexes()).contains(new ControlEvent.UnknownIndexFound(KEY.bucket(), createdTime));
+
+        BucketProperties changed = BucketProperties.defaults(KEY.bucket(), 3)
+                .with(new Indexes(List.of(), /* wereAny= */ true))
                 .at(createdTime - 1)
-                .merge(defaults.at(createdTime + 1).only(Set.of(BucketProperty.R), 3));
+                .advancedTo(createdTime);
         nodes.bucket(changed);
         nodes.pass(500);
-        assertThat(unknownIndexes()).contains(new ControlEvent.UnknownIndexFound(KEY.bucket()));
         assertThat(entries()).hasSize(1);
 
         nodes.bucket(changed.withIndexesConfirmed());
