@@ -4,6 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
@@ -86,6 +87,16 @@ public final class Recoveries {
         long returnedNanos = Math.max(absentNanos(node), networkFaultNanos);
         return isWithin(
                 returnedNanos, (mustBeConfirmed(node.id()) ? DETECTION_NANOS : MINORITY_DETECTION_NANOS) + farNanos());
+    }
+
+    /**
+     * Whether a node that has started at a new address may not serve yet. The others first ping its old address three
+     * times, with a timeout that allows for far zones. Only then do their answers reach it, and its disk check begins.
+     */
+    public boolean mayBeMoving(SimNode node) {
+        return node.process() instanceof NodeProcess process
+                && process.hasMoved()
+                && isWithin(process.startedNanos(), DETECTION_NANOS + farNanos());
     }
 
     /** Whether no fault has begun or ended for so long that the node must know which others it can reach. */

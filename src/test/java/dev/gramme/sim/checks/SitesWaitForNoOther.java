@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,7 +50,7 @@ public final class SitesWaitForNoOther extends LiveChecker {
         return hasSucceeded -> ended.accept(hasSucceeded, null);
     }
 
-    /** An excused request may fail, but must not take longer. */
+    /** A request that the caller excuses may fail, but must not take longer. */
     private BiConsumer<Boolean, @Nullable Excuse> watchExcusable(NodeProcess asked, Key key, RequestOptions options) {
         long invoked = cluster.timeline().nowNanos();
         boolean isOfSite = options.quorum() == Quorum.LOCAL || (!options.strict() && options.r() + options.w() == 0);
@@ -59,20 +60,34 @@ public final class SitesWaitForNoOther extends LiveChecker {
             return (hasSucceeded, excuse) -> {};
         }
         long epoch = asked.topology().epoch();
+        boolean needsMovingNode = needsMovingNode(asked, key);
         return (hasSucceeded, excuse) -> {
             long nanos = cluster.timeline().nowNanos() - invoked;
             if (asked.topology().epoch() == epoch && isSiteAble(asked, key, invoked)) {
+                boolean isLate = nanos >= cluster.sites().roundTripMillis() * Timeline.MILLI;
+                if (needsMovingNode && (isLate || !hasSucceeded)) {
+                    judges(Excuse.NODE_RETURNING);
+                    return;
+                }
                 boolean mustSucceed = judges(excuse);
                 cluster.reached(
                         cluster.network().splits().isEmpty()
                                 ? RareCase.SITE_ANSWERED_ALONE
                                 : RareCase.SITE_ANSWERED_DURING_CUT);
-                if ((mustSucceed && !hasSucceeded) || nanos >= cluster.sites().roundTripMillis() * Timeline.MILLI) {
+                if ((mustSucceed && !hasSucceeded) || isLate) {
                     addFinding("a " + options.quorum().text() + " request for " + key + " at " + asked.node()
                             + (hasSucceeded ? " succeeded" : " failed") + " after " + History.seconds(nanos));
                 }
             }
         };
+    }
+
+    /** Whether the asked node, or one of the key's owners in its site, has only just started at a new address. */
+    private boolean needsMovingNode(NodeProcess asked, Key key) {
+        List<NodeId> owners = asked.topology().settled().owners(cluster.partitionOf(key));
+        return Stream.concat(Stream.of(asked.node()), cluster.sites().near(asked.node(), owners).stream())
+                .map(cluster::node)
+                .anyMatch(new Recoveries(cluster)::mayBeMoving);
     }
 
     /** Like {@link #watch}, for an attempt at a write. A refusal that is due must come as promptly as a success. */

@@ -274,7 +274,7 @@ final class EffectRunner {
             return;
         }
         partsOf(message).forEach(part -> record(to, part));
-        String known = peers == null ? SimNode.address(to, 0) : peers.get(to);
+        String known = addressOf(to);
         Message understood = cluster.olderVersions().translate(node.id(), to, message);
         if (known == null || understood == null) {
             process.undeliverable(to, message);
@@ -287,6 +287,12 @@ final class EffectRunner {
             cluster.history().storedDocuments().recordSent(message, understood);
             cluster.network().send(node.id(), to, known, understood, deadlineNanos);
         }
+    }
+
+    /** Returns where this process believes the node to be; null if it keeps no connection to it. */
+    @Nullable
+    String addressOf(NodeId peer) {
+        return peers == null ? SimNode.address(peer, 0) : peers.get(peer);
     }
 
     /** Returns the messages of a bundle, or else the message itself. */

@@ -110,6 +110,7 @@ public final class NodeProcess {
     private final ClientRequests requests;
     private final RecordingIncompletePartitions losses;
     private final String address;
+    private final boolean hasMoved;
     private final long startedNanos;
     private final long timerStepNanos;
     private final boolean hasSeeds;
@@ -143,6 +144,7 @@ public final class NodeProcess {
         this.hasSeeds = hasSeeds;
         this.requests = new ClientRequests(this, cluster);
         this.address = node.address();
+        this.hasMoved = isKnownElsewhere(node);
         this.topologies = new Topology[cluster.loops()];
         this.ticksAt = new long[1 + cluster.loops()];
         Arrays.fill(ticksAt, Long.MAX_VALUE);
@@ -238,6 +240,18 @@ public final class NodeProcess {
 
     public long startedNanos() {
         return startedNanos;
+    }
+
+    /** Whether a running node had another address for this one when this process started. */
+    public boolean hasMoved() {
+        return hasMoved;
+    }
+
+    private static boolean isKnownElsewhere(SimNode node) {
+        return node.cluster().nodes().stream()
+                .anyMatch(other -> other.process() instanceof NodeProcess peer
+                        && peer.effectRunner.addressOf(node.id()) instanceof String known
+                        && !known.equals(node.address()));
     }
 
     public NodeId node() {
