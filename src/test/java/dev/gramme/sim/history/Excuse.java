@@ -27,7 +27,10 @@ public enum Excuse {
     MOST_CLOCKS_WRONG,
     /** A node that starts alone trusts its clock, and a plain value written just after a jump may expire late. */
     CLOCK_WITHOUT_WITNESS,
-    /** Sloppy and local reads miss writes, and their conditions are best effort. */
+    /**
+     * Sloppy and local reads miss writes, and their conditions are best effort. A background delete misses writes that
+     * have reached no owner.
+     */
     SLOPPY_QUORUM,
     /** A key recognises only its latest resent writes, and a document's network partition must heal in time. */
     MEMORY_EXCEEDED,

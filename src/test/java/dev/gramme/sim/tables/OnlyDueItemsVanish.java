@@ -7,6 +7,9 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Timeline;
@@ -86,6 +89,22 @@ public final class OnlyDueItemsVanish {
         life.sessions.stream()
                 .filter(session -> !session.put.isTableDeleted())
                 .forEach(session -> checkKept(session, session.put.isItemStored()));
+    }
+
+    /** Whether each owner has all versions of the item, so that a background delete that begins now must remove it. */
+    boolean isSettled(Key key) {
+        VersionSet ofMembers = cluster.mergedState(key);
+        if (!cluster.rings().settled().owners(cluster.partitionOf(key)).stream()
+                .allMatch(
+                        owner -> cluster.node(owner).disk().visible().state(key).equals(ofMembers))) {
+            return false;
+        }
+        // A node outside the ring, such as a removed one that has returned, may hand off a sloppy write much later.
+        boolean isHeldOutside = TableBuckets.policyOf(key.bucket()) != ConflictPolicy.STRONG
+                && cluster.nodes().stream()
+                        .map(node -> node.disk().visible().mergedState(key).context())
+                        .anyMatch(held -> !ofMembers.context().covers(held));
+        return judges(isHeldOutside ? Excuse.SLOPPY_QUORUM : null);
     }
 
     List<String> lost() {

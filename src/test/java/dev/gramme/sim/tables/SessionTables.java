@@ -12,7 +12,6 @@ import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.UsedTables;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
@@ -188,14 +187,7 @@ public final class SessionTables {
         }
         life.mayBeDeleted = true;
         for (TableLife.Session session : life.sessions) {
-            VersionSet merged = cluster.mergedState(session.key);
-            session.wasSettled = session.renewal != TableLife.Progress.SENT
-                    && cluster.rings().settled().owners(cluster.partitionOf(session.key)).stream()
-                            .allMatch(owner -> cluster.node(owner)
-                                    .disk()
-                                    .visible()
-                                    .state(session.key)
-                                    .equals(merged));
+            session.wasSettled = session.renewal != TableLife.Progress.SENT && checker.isSettled(session.key);
         }
     }
 
