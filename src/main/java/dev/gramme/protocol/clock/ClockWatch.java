@@ -4,13 +4,14 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the other members for the time, and keeps this node's {@link ClusterTime} up to date. While all is well, it asks
@@ -35,6 +36,10 @@ public final class ClockWatch {
     private final Map<NodeId, Reading> readings = new LinkedHashMap<>();
     private final KnownClocks known = new KnownClocks();
     private ClusterTime time;
+
+    /** While this node is the only member of its ring, the members that it expects to have next. Otherwise null. */
+    private @Nullable Set<NodeId> expectedMembers;
+
     private boolean hasStarted;
     private boolean hasPolled;
     private boolean isPolling;
@@ -62,6 +67,7 @@ public final class ClockWatch {
         this.self = self;
         this.random = new SplittableRandom(seed);
         this.time = isAlone ? ClusterTime.SOLE : ClusterTime.UNCHECKED;
+        this.expectedMembers = isAlone ? Set.of(self) : null;
     }
 
     public ClusterTime time() {
@@ -105,16 +111,27 @@ public final class ClockWatch {
      * Call this after each event. It needs no timer of its own, because gossip causes several events a second.
      *
      * @param ring its members; none if this node knows no ring yet
+     * @param nextRing the members of the proposed ring; outside a ring change, the same as {@code ring}
      * @param isOlder whether a member's version can't be asked for the time
      */
     public void advance(
-            Collection<NodeId> ring,
+            Set<NodeId> ring,
+            Set<NodeId> nextRing,
             Predicate<NodeId> isOlder,
             Predicate<NodeId> isUp,
             Now machine,
             BiConsumer<NodeId, Message> send) {
         if (ring.isEmpty() || (ring.size() > 1 && isResting(machine))) {
             return;
+        }
+        if (ring.size() == 1 && ring.contains(self)) {
+            expectedMembers = nextRing;
+        } else if (expectedMembers != null) {
+            // This node is no longer alone. Members that have joined it have taken its time, so that time continues.
+            // Any other ring existed without its knowledge, as after the loss of its disk, and confirms nothing.
+            time = ring.equals(expectedMembers) ? ClusterTime.agreedOn(machine) : ClusterTime.UNCHECKED;
+            hasPolled = false;
+            expectedMembers = null;
         }
         // During an upgrade, all other members that are up may run a version that can't be asked. Waiting for a
         // majority of the upgraded ones would then block strict requests. So until the time is confirmed, members that

@@ -46,6 +46,14 @@ public record ClusterTime(Basis basis, long offset, long doubtMillis, long clock
         AGREED
     }
 
+    /** Returns the time of this clock as an agreed one, unless the clock was never set. */
+    static ClusterTime agreedOn(Now machine) {
+        long offset = offsetOf(machine);
+        return machine.wallMillis() < EARLIEST_MILLIS
+                ? UNCHECKED
+                : new ClusterTime(Basis.AGREED, offset, 0, offset, offset);
+    }
+
     static long offsetOf(long millis, long nanos) {
         return millis - Math.floorDiv(nanos, 1_000_000);
     }

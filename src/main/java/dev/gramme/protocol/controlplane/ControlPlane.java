@@ -265,6 +265,7 @@ public final class ControlPlane {
         Swim swim = messages.swim();
         clocks.advance(
                 ring.topology().settled().memberIds(),
+                ring.topology().latest().memberIds(),
                 id -> swim.descriptor(id) instanceof MemberDescriptor known && known.wireFormat() < Formats.CLOCKS,
                 id -> swim.isAlive(id) && swim.isReachable(id),
                 machine,

@@ -7,9 +7,12 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +26,7 @@ class ClockWatchTest {
     private static final long DAY = 86_400_000;
 
     private final List<Machine> machines = new ArrayList<>();
-    private final List<NodeId> members = new ArrayList<>();
+    private final SequencedSet<NodeId> members = new LinkedHashSet<>();
     private final Queue<Delivery> network = new PriorityQueue<>(Comparator.comparingLong(Delivery::atMillis));
     private final SplittableRandom random = new SplittableRandom(1);
     private long elapsedMillis;
@@ -69,9 +72,17 @@ class ClockWatchTest {
             watch = new ClockWatch(id, 1, false);
         }
 
+        /** Restarts as the only member of its ring, where nobody can reach it. */
+        void restartAlone(Set<NodeId> nextRing) {
+            side = 1;
+            watch = new ClockWatch(id, 1, true);
+            watch.advance(Set.of(id), nextRing, other -> false, other -> false, clocks(), this::send);
+        }
+
         void advance() {
             if (!isOlder) {
                 watch.advance(
+                        members,
                         members,
                         other -> machine(other).isOlder,
                         other -> machine(other).side == side,
@@ -435,6 +446,34 @@ class ClockWatchTest {
         run(3);
         assertThat(first.now().isConfirmed()).isTrue();
         assertThat(messages).isZero();
+    }
+
+    @Test
+    void a_wiped_founder_stops_trusting_its_clock_when_it_learns_of_the_other_members() {
+        Machine first = start(DAY, 0, 0);
+        first.restartAlone(Set.of(first.id));
+        assertThat(first.now().isConfirmed()).isTrue();
+
+        first.advance();
+        assertThat(first.now().isConfirmed()).isFalse();
+        run(15);
+        assertThat(first.now().isConfirmed()).isFalse();
+
+        first.side = 0;
+        run(1);
+        assertAllAt(0);
+    }
+
+    @Test
+    void a_single_node_that_others_join_keeps_its_time_and_follows_no_further_jump() {
+        Machine first = start(0, 0, 0);
+        first.restartAlone(members);
+
+        first.advance();
+        assertThat(first.now().trust()).isEqualTo(Now.Trust.CONFIRMED);
+        first.clockError = -DAY;
+        run(1);
+        assertAllAt(0);
     }
 
     @Test
