@@ -452,6 +452,34 @@ public final class DocumentState {
         return new VersionSet(state.context(), plain, state.replaced());
     }
 
+    /**
+     * Returns the state as readers see it from its latest write on. Usually that is one form. But a document changes
+     * without a write if some of its concurrent versions {@linkplain Expiry#ended expire separately}. Each form then
+     * expires when the next one begins.
+     */
+    public static List<VersionSet> formsOverTime(VersionSet state, ConflictPolicy policy) {
+        VersionSet form = resolve(state, policy);
+        if (policy != ConflictPolicy.MERGE || state.siblings().size() < 2) {
+            return List.of(form);
+        }
+        List<VersionSet> forms = new ArrayList<>();
+        for (long millis : Expiry.timesOfChange(state)) {
+            forms.add(expiringBy(form, millis));
+            form = resolve(state, policy, millis);
+        }
+        forms.add(form);
+        return forms;
+    }
+
+    private static VersionSet expiringBy(VersionSet form, long millis) {
+        List<Version> siblings = form.siblings().stream()
+                .map(one -> one.content().tombstone() || one.content().isExpired(millis)
+                        ? one
+                        : withContent(one, one.content().withExpiry(millis)))
+                .toList();
+        return new VersionSet(form.context(), siblings, form.replaced());
+    }
+
     /** Whether a sibling is a document with appended elements, which older versions can't read. */
     public static boolean hasLists(VersionSet state) {
         for (Version sibling : state.siblings()) {

@@ -98,6 +98,18 @@ public final class Expiry {
                 .toList();
     }
 
+    /** Returns the times after the latest write at which a sibling {@linkplain #ended ends}, in ascending order. */
+    static List<Long> timesOfChange(VersionSet state) {
+        long writtenMillis = HybridLogicalClock.millis(state.latestTime());
+        return state.values().stream()
+                .map(value -> value.content().expiresMillis())
+                .filter(millis -> millis > writtenMillis)
+                .distinct()
+                .sorted()
+                .filter(millis -> !ended(state, millis - 1).containsAll(ended(state, millis)))
+                .toList();
+    }
+
     /**
      * Whether the document shows an unsettled {@link UninformedWrite} whose client had read the expired sibling. The
      * merge will withdraw the fields that the client has not edited in favour of that sibling's, which must therefore

@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  *
  * <p>A query also reads a value of which it could meet several entries, and lists it at the first one only. That
  * happens if siblings differ in the second field, or an array has both 1 and "1". The entries of all values that must
- * be read are marked as {@link #UNSURE}.
+ * be read are marked as {@link Entries#UNSURE}.
  */
 final class ArrayEntries {
     /** Each write of a value stores and sends all its entries, so this bounds the cost of a write. */
@@ -39,9 +39,6 @@ final class ArrayEntries {
 
     /** The key of the entries of values with too many elements. No {@linkplain Field#name field} has it. */
     static final Bytes OVERFLOW = Bytes.of(new byte[] {0});
-
-    /** Replaces the spelling in an entry whose value a query must read. */
-    static final Bytes UNSURE = Bytes.utf8("?");
 
     /** @param second in its {@linkplain Field#ordered ordered} form; empty if the index has no second field */
     record Element(Field field, Bytes second) {}
@@ -74,7 +71,7 @@ final class ArrayEntries {
         Map<FullName, EntryState> entries = new LinkedHashMap<>();
         all.forEach((element, present) -> {
             boolean isSure = !overflows && alike.getOrDefault(inAnyNotation(element.field), 0) == 1;
-            Bytes sort = Entries.sortKey(element.second, key, isSure ? element.field.spelling() : UNSURE);
+            Bytes sort = Entries.sortKey(element.second, key, isSure ? element.field.spelling() : Entries.UNSURE);
             entries.merge(
                     new FullName(overflows ? OVERFLOW : element.field.name(), sort), present, EntryState::orLonger);
         });

@@ -12,6 +12,7 @@ import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.outbox.EntryState;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,6 +38,9 @@ public final class Entries {
 
     /** Comes after all hidden buckets, and before those of clients. */
     public static final String AFTER_HIDDEN = "$";
+
+    /** Replaces the spelling in an entry whose value a query must read. */
+    static final Bytes UNSURE = Bytes.utf8("?");
 
     private static final int TIME_RADIX = 36;
 
@@ -143,25 +147,59 @@ public final class Entries {
         return entries;
     }
 
-    /** Returns the entries of a value as an owner stores it. */
-    static Map<Key, EntryState> ofStored(Key key, VersionSet state, List<Index> indexes, ClusterState cluster) {
-        VersionSet resolved = DocumentState.resolve(state, cluster.policy(key));
-        Map<Key, EntryState> entries =
-                of(key, resolved, indexes, cluster.view().ring().partitions());
-        // An owner with an older version would not keep the copy up to date, and queries would return stale attributes.
-        if (cluster.view().allSupport(Formats.PROJECTIONS)) {
-            Projections.addTo(entries, resolved, cluster.bucket(key.bucket()));
+    /**
+     * Returns the entries of a value that has these {@linkplain DocumentState#formsOverTime forms}. No write marks the
+     * beginning of a form, so the entries of all are stored at once. An entry can expire, but it can't begin later. So
+     * one that an earlier form lacks is {@linkplain #unsure unsure}.
+     *
+     * @param partitions the number of partitions in the ring
+     */
+    public static Map<Key, EntryState> ofForms(Key key, List<VersionSet> forms, List<Index> indexes, int partitions) {
+        Map<Key, EntryState> entries = of(key, forms.getFirst(), indexes, partitions);
+        if (forms.size() == 1) {
+            return entries;
+        }
+        Set<Key> inAllSoFar = new LinkedHashSet<>(entries.keySet());
+        for (VersionSet form : forms.subList(1, forms.size())) {
+            Map<Key, EntryState> later = of(key, form, indexes, partitions);
+            inAllSoFar.retainAll(later.keySet());
+            later.forEach((entry, state) -> {
+                entries.remove(entry);
+                entries.put(
+                        inAllSoFar.contains(entry)
+                                ? entry
+                                : Key.of(entry.bucket(), unsure(entry.fullName(), key), partitions),
+                        state);
+            });
         }
         return entries;
     }
 
-    /** As {@link #ofStored}, without the work for their states. */
+    /** Returns the name that an entry of this value has if a query must read the value to see whether it matches. */
+    static FullName unsure(FullName entry, Key value) {
+        return new FullName(entry.key(), sortKey(Parts.of(entry.sort()).second, value, UNSURE));
+    }
+
+    /** Returns the entries of a value as an owner stores it. */
+    static Map<Key, EntryState> ofStored(Key key, VersionSet state, List<Index> indexes, ClusterState cluster) {
+        // An owner with an older version would not keep the copy up to date, and queries would return stale attributes.
+        return ofStored(key, state, indexes, cluster.view().allSupport(Formats.PROJECTIONS), cluster);
+    }
+
+    static Map<Key, EntryState> ofStored(
+            Key key, VersionSet state, List<Index> indexes, boolean withProjections, ClusterState cluster) {
+        List<VersionSet> forms = DocumentState.formsOverTime(state, cluster.policy(key));
+        Map<Key, EntryState> entries =
+                ofForms(key, forms, indexes, cluster.view().ring().partitions());
+        if (withProjections) {
+            Projections.addTo(entries, forms.getFirst(), cluster.bucket(key.bucket()));
+        }
+        return entries;
+    }
+
+    /** As {@link #ofStored}, without the work for their projections. */
     static Set<Key> keysOfStored(Key key, VersionSet state, List<Index> indexes, ClusterState cluster) {
-        return of(
-                        key,
-                        DocumentState.resolve(state, cluster.policy(key)),
-                        indexes,
-                        cluster.view().ring().partitions())
+        return ofStored(key, state, indexes, /* withProjections= */ false, cluster)
                 .keySet();
     }
 

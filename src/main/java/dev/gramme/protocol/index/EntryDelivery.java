@@ -7,8 +7,8 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.IndexReply;
@@ -214,10 +214,10 @@ final class EntryDelivery {
      * {@code DOUBTED} stands for an entry that the value does not have.
      */
     private void read(Attempt attempt, EventContext event) {
-        Ring ring = event.cluster().view().ring();
+        ClusterState cluster = event.cluster();
         Key entry = attempt.update.id().entry();
-        Key key = Entries.valueOf(entry, ring.partitions());
-        BucketProperties bucket = event.cluster().bucket(key.bucket());
+        Key key = Entries.valueOf(entry, cluster.view().ring().partitions());
+        BucketProperties bucket = cluster.bucket(key.bucket());
         reads++;
         values.get(
                 new GetCommand(key, RequestOptions.FROM_MAJORITY),
@@ -227,12 +227,10 @@ final class EntryDelivery {
                         queue.putOff(attempt.update, /* isSoon= */ true);
                         return;
                     }
-                    Map<Key, EntryState> entries =
-                            Entries.of(key, read.versions(), bucket.indexes().all(), ring.partitions());
                     // An entry is valid without a projection, so one is compared only if the update has one.
-                    if (!attempt.state.projection().isEmpty()) {
-                        Projections.addTo(entries, read.versions(), bucket);
-                    }
+                    boolean withProjections = !attempt.state.projection().isEmpty();
+                    Map<Key, EntryState> entries = Entries.ofStored(
+                            key, read.replicaState(), bucket.indexes().all(), withProjections, cluster);
                     if (entries.getOrDefault(entry, EntryState.DOUBTED).agreesWith(attempt.state)) {
                         confirmed.add(attempt);
                     } else {

@@ -133,14 +133,12 @@ public record IndexQuery(
     public @Nullable FullName valueOf(FullName entry) {
         Entries.Parts parts = Entries.Parts.of(entry.sort());
         Bytes spelling = parts.spelling();
-        return spelling.isEmpty() || spelling.equals(equal) || spelling.equals(ArrayEntries.UNSURE)
-                ? parts.value()
-                : null;
+        return spelling.isEmpty() || spelling.equals(equal) || spelling.equals(Entries.UNSURE) ? parts.value() : null;
     }
 
     /** Whether only {@link #isStillTrue} can tell if the entry's value belongs into the answer. */
     public boolean mustRead(FullName entry) {
-        return index.isOverArray() && Entries.Parts.of(entry.sort()).spelling().equals(ArrayEntries.UNSURE);
+        return Entries.Parts.of(entry.sort()).spelling().equals(Entries.UNSURE);
     }
 
     /**
@@ -153,7 +151,10 @@ public record IndexQuery(
             return Entries.Parts.of(entry.sort()).second().equals(firstPlace(key, read.visible()));
         }
         return Entries.of(key, read.visible(), List.of(index), partitions).keySet().stream()
-                .anyMatch(present -> present.fullName().equals(entry));
+                .map(Key::fullName)
+                .anyMatch(present -> present.equals(entry)
+                        || (valueOf(present) != null
+                                && Entries.unsure(present, key).equals(entry)));
     }
 
     /**

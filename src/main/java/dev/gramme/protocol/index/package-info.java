@@ -13,7 +13,8 @@
  * sort key is the second field, if there is one, and then the name of the value. So a query is a listing of one key's
  * records, and entries are stored, moved, repaired and purged like all other states. An entry is present or absent, and
  * of two states the later one wins. In an index over an array, a value has {@linkplain ArrayEntries an entry for each
- * element}, up to a bound.
+ * element}, up to a bound. A document whose concurrent versions expire separately has {@linkplain Entries#ofForms the
+ * entries of its later forms} too.
  *
  * <p>The entry of a large DynamoDB item may also hold {@linkplain Projections a copy of some attributes}. Two states
  * with different copies contradict each other, like a present and an absent one.

@@ -211,7 +211,7 @@ public final class IndexesEqualTheirValues {
     }
 
     private VersionSet resolved(BucketProperties bucket, Key key) {
-        return DocumentState.resolve(states.getOrDefault(key, VersionSet.EMPTY), bucket.policy());
+        return DocumentState.resolve(states.getOrDefault(key, VersionSet.EMPTY), bucket.policy(), wallMillis);
     }
 
     /** A query would hide some of these, because it reads their values. */
@@ -221,7 +221,9 @@ public final class IndexesEqualTheirValues {
             if (entry.bucket().equals(hidden)
                     && !state.unexpired(wallMillis).values().isEmpty()) {
                 Key key = Entries.valueOf(entry, cluster.partitions());
-                if (!Entries.of(key, resolved(bucket, key), List.of(index), cluster.partitions())
+                List<VersionSet> forms =
+                        DocumentState.formsOverTime(states.getOrDefault(key, VersionSet.EMPTY), bucket.policy());
+                if (!Entries.ofForms(key, forms, List.of(index), cluster.partitions())
                         .containsKey(entry)) {
                     wrongEntries.add(new WrongEntries(entry + " is left of an earlier value", isUndone(key, hidden)));
                 }
@@ -234,7 +236,7 @@ public final class IndexesEqualTheirValues {
                 new TreeSet<>(Comparator.comparingInt(Found::due).thenComparing(Found::name));
         states.forEach((key, state) -> {
             if (key.bucket().equals(bucket.bucket())) {
-                for (Version value : DocumentState.resolve(state, bucket.policy())
+                for (Version value : DocumentState.resolve(state, bucket.policy(), wallMillis)
                         .unexpired(wallMillis)
                         .values()) {
                     String text = value.content().value().text();
