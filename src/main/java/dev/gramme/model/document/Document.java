@@ -153,9 +153,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
                 .filter(write -> write.isUninformed() && log.isForgotten(write))
                 .map(RecentChanges.Group::read)
                 .reduce(log.forgotten(), CausalContext::join);
-        for (RecentChanges.Group write : log.groups()) {
-            if (write.isUninformed()
-                    && !replaced.covers(write.dot(0))
+        for (RecentChanges.Group write : log.inSettlingOrder()) {
+            if (!replaced.covers(write.dot(0))
                     && (!hasSettled(write)
                             || !other.hasSettled(write)
                             || disputed.contains(write.dot(0))

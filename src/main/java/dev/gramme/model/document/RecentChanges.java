@@ -267,6 +267,39 @@ record RecentChanges(ChangeGroups groups, CausalContext forgotten, long droppedT
                 .collect(Collectors.toSet());
     }
 
+    /**
+     * Returns the uninformed writes in the order in which a merge settles them: oldest first, except that a retry comes
+     * before the writes whose clients had read an earlier attempt of it.
+     *
+     * <p>Such a write has removed that attempt's parts only to rewrite them. The retry's duplicates share these
+     * removals, and settling the retry passes them on to the originals. Only settling that write afterwards takes them
+     * back.
+     */
+    List<Group> inSettlingOrder() {
+        List<Group> ordered = new ArrayList<>(0);
+        for (Group write : groups) {
+            if (write.isUninformed()) {
+                ordered.add(placeOf(write, ordered), write);
+            }
+        }
+        return ordered;
+    }
+
+    private static int placeOf(Group write, List<Group> earlier) {
+        List<Dot> attempts = earlier.stream()
+                .filter(other -> write.keyHashes[0] != 0 && other.keyHashes[0] == write.keyHashes[0])
+                .map(other -> other.dot(0))
+                .toList();
+        int place = earlier.size();
+        // A retry may carry a newer context, and must still follow all that its own client had read.
+        for (int i = place - 1; i >= 0 && !write.read.covers(earlier.get(i).dot(0)); i--) {
+            if (attempts.stream().anyMatch(earlier.get(i).read::covers)) {
+                place = i;
+            }
+        }
+        return place;
+    }
+
     /** Returns what a client has read indirectly: the contexts of the uninformed writes whose results it has read. */
     CausalContext readBefore(CausalContext read) {
         return readBefore(read, groups);

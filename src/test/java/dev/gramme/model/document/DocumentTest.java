@@ -181,6 +181,25 @@ class DocumentTest {
         assertThat(one.read()).isEqualTo("absent");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void untouched_fields_stay_if_an_uninformed_put_is_retried_after_the_next_one(boolean isSettledFirst) {
+        TestReplica three = new TestReplica(3, time);
+        one.patch("{\"add\":{\"/items\":[\"pen\"]},\"increment\":{\"/visits\":8}}");
+        CausalContext seen = one.context();
+        String retried = "{\"items\":[\"pen\",\"tea\"],\"visits\":8}";
+        String next = "{\"items\":[\"pen\",\"tea\",\"rice\"],\"visits\":8}";
+        two.put(retried, seen, "retried");
+        two.put(next, two.answeredContext);
+        three.put(retried, seen, "retried");
+        one.receive(two);
+        if (isSettledFirst) {
+            one.patch("{\"increment\":{\"/visits\":0}}");
+        }
+        one.receive(three);
+        assertThat(one.read()).isEqualTo(next);
+    }
+
     @Test
     void a_retried_put_keeps_the_number_that_only_one_of_its_nodes_knew() {
         one.patch("{\"increment\":{\"/visits\":8}}");
