@@ -84,6 +84,12 @@ public final class NodePool {
         return founders.contains(id);
     }
 
+    /** Configures a founder with seeds alone, so that it looks for its cluster when it starts on an empty disk. */
+    public void giveSeeds(SimNode founder) {
+        founders.remove(founder.id());
+        founder.addSeeds();
+    }
+
     public boolean isZoned() {
         return zoned || cluster.scenario().has(Fault.CHANGE_ZONE);
     }

@@ -114,6 +114,7 @@ public final class NodeProcess {
     private final long startedNanos;
     private final long timerStepNanos;
     private final boolean hasSeeds;
+    private final boolean isFirstBoot;
     private final EffectRunner effectRunner;
     private final ChangeStreams streams;
     private final @Nullable SlowReads slowReads;
@@ -142,6 +143,7 @@ public final class NodeProcess {
                 ? 20 * Timeline.MILLI - Math.floorMod(bootId, Timeline.MILLI)
                 : 1;
         this.hasSeeds = hasSeeds;
+        this.isFirstBoot = node.topologyFile().content() == null;
         this.requests = new ClientRequests(this, cluster);
         this.address = node.address();
         this.hasMoved = isKnownElsewhere(node);
@@ -236,6 +238,11 @@ public final class NodeProcess {
 
     void end() {
         ended = true;
+    }
+
+    /** Whether this process started without a ring on its disk. */
+    public boolean isFirstBoot() {
+        return isFirstBoot;
     }
 
     public long startedNanos() {

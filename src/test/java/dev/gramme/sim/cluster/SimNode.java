@@ -214,6 +214,10 @@ public final class SimNode implements SimNetwork.Host {
         hasSeeds = false;
     }
 
+    void addSeeds() {
+        hasSeeds = true;
+    }
+
     /** Ends the process at once. A prefix of the unsynced log entries survives. */
     public void crash() {
         if (process == null) {

@@ -489,5 +489,6 @@ public final class FaultInjector {
             node.freeDisk();
             node.start();
         }
+        ringChanges.watchForForeignFounder();
     }
 }

@@ -222,6 +222,44 @@ public final class RingChangeInjector {
                 && !isStillNeeded(founder.id());
     }
 
+    /**
+     * A wiped founder that has taken writes and was restarted can't be told from a real cluster of one node, so it
+     * refuses the ring that lists it. From now on, the operator answers that alert by replacing the founder's disk.
+     */
+    void watchForForeignFounder() {
+        Ring founding = cluster.pool().founding();
+        if (founding.isOfLoneFounder()) {
+            founding.memberIds().forEach(id -> replaceDiskIfForeign(cluster.node(id)));
+        }
+    }
+
+    private void replaceDiskIfForeign(SimNode founder) {
+        timeline.after(Timeline.SECOND, () -> {
+            if (isForeign(founder)) {
+                cluster.history().tally().excused(ClusterConverges.class, Excuse.FOUNDER_RESTARTED_ALONE);
+                cluster.disturbed();
+                founder.wipeDisk();
+                cluster.pool().giveSeeds(founder);
+                founder.start();
+            } else {
+                replaceDiskIfForeign(founder);
+            }
+        });
+    }
+
+    private boolean isForeign(SimNode founder) {
+        NodeProcess process = founder.process();
+        Ring settled = cluster.rings().settled();
+        return process != null
+                && !process.isFirstBoot()
+                && process.topology().settled().isOfLoneFounder()
+                && !founder.disk().visible().isEmpty()
+                && cluster.history().losses().hasHad(founder.id(), Losses.Kind.WIPED_DISK, /* sinceNanos= */ 0)
+                && settled.version() > 1
+                && settled.lists(founder.id())
+                && process.status().rejectedPeers().reasons().keySet().stream().anyMatch(settled::lists);
+    }
+
     /** Destroys a node that has left the ring as soon as it holds no data, as the manual tells operators to do. */
     private void destroyWhenEmpty(SimNode leaver) {
         timeline.after(Timeline.SECOND, () -> {

@@ -15,6 +15,8 @@ public enum Excuse {
     FOUNDER_PURGED_ALONE,
     /** A wiped founder founded a new cluster, which stays separate because the founder has left the old one's ring. */
     FORMER_MEMBER_FOUNDED_AGAIN,
+    /** A wiped founder founded a new cluster, which stays separate because it took writes and was restarted. */
+    FOUNDER_RESTARTED_ALONE,
     /** With {@code --durability interval}, a power failure lost the write before its fsync. */
     NOT_YET_SYNCED,
     /** The first attempt was forgotten with its disks or its purged tombstone. */
