@@ -277,19 +277,20 @@ record RecentChanges(ChangeGroups groups, CausalContext forgotten, long droppedT
      */
     List<Group> inSettlingOrder() {
         List<Group> ordered = new ArrayList<>(0);
+        Map<Long, List<Dot>> attemptsByKey = new HashMap<>();
         for (Group write : groups) {
             if (write.isUninformed()) {
-                ordered.add(placeOf(write, ordered), write);
+                List<Dot> attempts = attemptsByKey.computeIfAbsent(write.keyHashes[0], key -> new ArrayList<>(1));
+                ordered.add(attempts.isEmpty() ? ordered.size() : placeOfRetry(write, attempts, ordered), write);
+                if (write.keyHashes[0] != 0) {
+                    attempts.add(write.dot(0));
+                }
             }
         }
         return ordered;
     }
 
-    private static int placeOf(Group write, List<Group> earlier) {
-        List<Dot> attempts = earlier.stream()
-                .filter(other -> write.keyHashes[0] != 0 && other.keyHashes[0] == write.keyHashes[0])
-                .map(other -> other.dot(0))
-                .toList();
+    private static int placeOfRetry(Group write, List<Dot> attempts, List<Group> earlier) {
         int place = earlier.size();
         // A retry may carry a newer context, and must still follow all that its own client had read.
         for (int i = place - 1; i >= 0 && !write.read.covers(earlier.get(i).dot(0)); i--) {
