@@ -172,6 +172,11 @@ public final class Entries {
                         state);
             });
         }
+        // An unsure entry stands for every spelling, so a query would list the value again at a sure one.
+        entries.keySet().removeIf(entry -> {
+            Key unsure = Key.of(entry.bucket(), unsure(entry.fullName(), key), partitions);
+            return !unsure.equals(entry) && entries.containsKey(unsure);
+        });
         return entries;
     }
 

@@ -66,6 +66,18 @@ class PartlyExpiredDocumentTest {
     }
 
     @Test
+    void two_spellings_of_a_number_list_the_document_once() {
+        writeConcurrently("{\"town\":\"1.50\"}", "{\"town\":1.5}");
+        mergeVersions();
+        assertThat(timesListed("1.5")).isOne();
+
+        nodes.pass(TTL_MILLIS);
+
+        assertThat(timesListed("1.5")).isZero();
+        assertThat(timesListed("1.50")).isOne();
+    }
+
+    @Test
     void a_later_write_removes_the_entries_of_both_versions() {
         writeConcurrently("{\"town\":\"Lima\"}", "{\"town\":\"Oslo\"}");
         mergeVersions();
