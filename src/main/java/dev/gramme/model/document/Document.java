@@ -305,6 +305,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     private List<Tally> countedOnce(List<List<Dot>> repeated, CausalContext seen, Map<Dot, CausalContext> unsettled) {
         List<Tally> corrected = new ArrayList<>(tallies);
         for (List<Dot> dots : repeated) {
+            // The attempt that counts has left the log. Counting one of the others as well would double the amount.
+            if (!changes.forgotten().isEmpty() && Tally.isCountedElsewhere(dots, tallies)) {
+                continue;
+            }
             List<Dot> known = dots.stream().filter(seen::covers).toList();
             // One side may have forgotten its attempt's increment. All attempts have added the same amounts, so any
             // that is still recent tells them.

@@ -8,7 +8,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -264,6 +266,28 @@ record Tally(
      */
     static Comparator<Dot> countedFirst(List<Tally> tallies) {
         return Comparator.comparing(dot -> tallies.stream().anyMatch(tally -> tally.repeatedAmountOf(dot) != null));
+    }
+
+    /**
+     * Whether these copies of an increment are all left out in favour of a further one, provided that one may have been
+     * forgotten. If a change has reset only some of them, two siblings may instead have chosen different ones to count.
+     */
+    static boolean isCountedElsewhere(List<Dot> copies, List<Tally> tallies) {
+        return copies.stream().allMatch(dot -> tallies.stream().anyMatch(tally -> tally.repeatedAmountOf(dot) != null))
+                && copies.stream()
+                                .map(dot -> changesResetting(dot, tallies))
+                                .distinct()
+                                .count()
+                        == 1;
+    }
+
+    private static Set<Dot> changesResetting(Dot increment, List<Tally> tallies) {
+        return tallies.stream()
+                .filter(tally -> tally.repeatedAmountOf(increment) != null)
+                .flatMap(tally -> tally.resets.stream())
+                .filter(reset -> reset.upTo().counter() >= increment.counter())
+                .map(Reset::by)
+                .collect(Collectors.toSet());
     }
 
     /** Whether an increment with this dot would be part of the total. */

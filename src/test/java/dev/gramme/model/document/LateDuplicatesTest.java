@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A silent node has stored a change, and returns after the others have forgotten the duplicate that they were sent. */
@@ -44,6 +45,47 @@ class LateDuplicatesTest {
         for (int i = 0; i < 3; i++) {
             busy.patch("{\"set\":{\"/z\":0}}");
         }
+    }
+
+    /** Applies a deposit at three nodes, and forgets only the copy that counts. */
+    private void forgetFirstOfThree(boolean areOthersResent) {
+        Action deposit = patch(DEPOSIT, "retried");
+        List<TestReplica> nodes = List.of(new TestReplica(1, time), new TestReplica(2, time), new TestReplica(3, time));
+        for (TestReplica node : nodes) {
+            time.wallMillis++;
+            if (areOthersResent && node != nodes.getFirst()) {
+                node.resend(deposit, CausalContext.EMPTY);
+            } else {
+                node.change(deposit, CausalContext.EMPTY);
+            }
+        }
+        nodes.forEach(busy::receive);
+        busy.window = new RetryWindow(15_000, 5_000, 4_000, 128, 32, 3);
+        busy.patch("{\"set\":{\"/z\":0}}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_put_does_not_count_a_second_copy_when_the_first_of_three_is_forgotten(boolean areOthersResent) {
+        forgetFirstOfThree(areOthersResent);
+        busy.window = new RetryWindow(15_000, 5_000, 4_000, 128, 32, 9);
+        CausalContext read = busy.context();
+        busy.put("{\"log\":[1],\"n\":100,\"z\":1}", read);
+        assertThat(busy.read()).isEqualTo("{\"log\":[1],\"n\":100,\"z\":1}");
+
+        busy.delete(read);
+        assertThat(busy.read()).isEqualTo("{\"z\":1}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,9", "true,9", "false,3", "true,3"})
+    void a_deleted_number_stays_away_when_the_first_of_three_copies_is_forgotten(boolean areOthersResent, int changes) {
+        forgetFirstOfThree(areOthersResent);
+        busy.window = new RetryWindow(15_000, 5_000, 4_000, 128, 32, changes);
+        CausalContext read = busy.context();
+        busy.delete(read);
+        busy.put("{\"log\":[1],\"n\":100,\"z\":1}", read);
+        assertThat(busy.read()).isEqualTo("{\"z\":1}");
     }
 
     @ParameterizedTest
