@@ -100,7 +100,7 @@ class MutantsTest {
             Map.entry(Mutant.LETS_INCOMPLETE_OWNERS_VOTE, 21L),
             Map.entry(Mutant.READS_WITHOUT_DECIDING, 11L),
             Map.entry(Mutant.COMMITS_WITHOUT_CONDITION, 2L),
-            Map.entry(Mutant.IGNORES_CONTRADICTIONS, 105L),
+            Map.entry(Mutant.IGNORES_CONTRADICTIONS, 153L),
             Map.entry(Mutant.NEVER_CHECKS_ENTRIES, 13L),
             Map.entry(Mutant.OVERWRITES_INSTEAD_OF_MERGING, 22L),
             Map.entry(Mutant.USES_NO_FALLBACKS, 9L),
