@@ -98,9 +98,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         RepeatedParts duplicates = new RepeatedParts(repeated, all.uninformed());
         merged = merged.withoutDuplicates(late.others(repeated));
         for (RecentChanges.Group write : unsettled) {
-            // The write may have removed a forgotten copy that its client had not read. That must be undone too.
-            merged = new UninformedWrite(merged, write.uninformedOf(late.completing(write.read())), duplicates)
-                    .settled();
+            merged = new UninformedWrite(merged, write, duplicates, late).settled();
             // Settling can bring back duplicates, which the next write's client would seem to have read.
             merged = merged.withoutDuplicates(late.others(repeated));
         }
@@ -414,7 +412,8 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return readBy(seen, changes.repeated());
     }
 
-    private ReadDocument readBy(CausalContext seen, List<List<Dot>> repeated) {
+    /** @param repeated the retried changes whose increments have yet to be counted as that client has read them */
+    ReadDocument readBy(CausalContext seen, List<List<Dot>> repeated) {
         CausalContext all = seen.join(changes.readBefore(seen));
         Map<Dot, CausalContext> unsettled = changes.unsettledIn(seen);
         Map<Dot, CausalContext> partlySettled = unsettled.isEmpty() ? Map.of() : changes.partlySettledIn(seen);

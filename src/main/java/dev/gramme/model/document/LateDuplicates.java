@@ -62,6 +62,15 @@ final class LateDuplicates {
         return changes;
     }
 
+    /** Returns only the changes of which this context lacks a duplicate. */
+    LateDuplicates notAllIn(CausalContext seen) {
+        return new LateDuplicates(
+                changes.stream()
+                        .filter(dots -> !dots.stream().allMatch(seen::covers))
+                        .toList(),
+                sources);
+    }
+
     /** Returns those of the repeated changes that are not handled here. */
     List<List<Dot>> others(List<List<Dot>> repeated) {
         return changes.isEmpty()

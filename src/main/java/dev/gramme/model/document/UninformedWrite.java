@@ -39,15 +39,23 @@ final class UninformedWrite {
     private final RecentChanges.Group write;
     private final Stamp stamp;
     private final RepeatedParts repeated;
+    private final LateDuplicates late;
+
+    /** The client's context. {@code write.read()} also has the forgotten duplicates of the changes in it. */
+    private final CausalContext direct;
 
     /**
      * @param document the merged document, which contains the write's earlier result
      * @param write its entry in the document's log of changes; {@code write.read()} is the client's context
      * @param repeated tells which dots belong to one change that was retried at several nodes
+     * @param late the retried changes of which the log has forgotten a duplicate
      */
-    UninformedWrite(Document document, RecentChanges.Group write, RepeatedParts repeated) {
+    UninformedWrite(Document document, RecentChanges.Group write, RepeatedParts repeated, LateDuplicates late) {
         this.document = document;
-        this.write = write;
+        // The write may have removed a forgotten copy that its client had not read. That must be undone too.
+        this.write = write.uninformedOf(late.completing(write.read()));
+        this.direct = write.read();
+        this.late = late;
         this.stamp = new Stamp(write.dot(0), write.time());
         this.repeated = repeated;
     }
@@ -82,7 +90,7 @@ final class UninformedWrite {
         Predicate<Tally> isSettled = isRemembered.and(tally -> !rewritten.contains(tally.path()));
         Document numbers = only(rewritten::contains, isSettled.negate());
         Document others = only(path -> !rewritten.contains(path), isSettled);
-        Document rest = new UninformedWrite(others, write, repeated).carriedOutAgain();
+        Document rest = new UninformedWrite(others, write.uninformedOf(direct), repeated, late).carriedOutAgain();
         Stream<Tally> unsettled = numbers.tallies().stream()
                 .map(tally -> isRemembered.test(tally) ? replacedByRewrite(tally, numbers.parts(), seen) : tally);
         return Document.of(
@@ -157,7 +165,10 @@ final class UninformedWrite {
 
     private Document carriedOutAgain() {
         Document before = withoutWrite();
-        ReadDocument read = before.readBy(write.read());
+        // Of an increment's duplicates, one that the client has really read must count, or the number looks edited.
+        LateDuplicates partly = late.notAllIn(direct);
+        ReadDocument read = partly.countedAsIn(direct, before)
+                .readBy(write.read(), partly.others(before.changes().repeated()));
         CopiedArrays arrays = CopiedArrays.of(
                 document.parts().stream()
                         .filter(part -> part.written().equals(stamp))

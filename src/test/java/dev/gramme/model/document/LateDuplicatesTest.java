@@ -125,6 +125,28 @@ class LateDuplicatesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({"1,1", "9,1", "1,3", "9,3"})
+    void an_uninformed_put_that_has_read_one_duplicate_does_not_outlast_a_delete(long actor, int counterStep) {
+        Action deposit = patch("{\"increment\":{\"/n\":100}}", "hedged");
+        TestReplica silent = new TestReplica(actor, time);
+        silent.counterStep = counterStep;
+        silent.change(deposit, CausalContext.EMPTY);
+        busy.resend(deposit, CausalContext.EMPTY);
+        TestReplica remembering = new TestReplica(7, time);
+        remembering.receive(busy);
+        remembering.patch("{\"set\":{\"/b\":2}}");
+        forget();
+        busy.window = RetryWindow.DEFAULT;
+        silent.put("{\"a\":1,\"n\":100,\"z\":0}", busy.context());
+        busy.delete(busy.context());
+
+        silent.receive(busy);
+        assertThat(silent.read()).isEqualTo("{\"a\":1}");
+        silent.receive(remembering);
+        assertThat(silent.read()).isEqualTo("{\"a\":1,\"b\":2}");
+    }
+
+    @ParameterizedTest
     @ValueSource(longs = {1, 9})
     void a_removed_number_stays_away_when_an_earlier_read_is_written_back(long actor) {
         TestReplica silent = hedge(actor, patch("{\"increment\":{\"/n\":100}}", "hedged"));
