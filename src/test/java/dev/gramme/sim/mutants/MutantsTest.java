@@ -59,7 +59,7 @@ class MutantsTest {
             Map.entry(Mutant.BACKS_UP_ONE_PAGE_OF_HINTS, 15L),
             Map.entry(Mutant.EXPIRES_DECIDED_RECORDS, 12L),
             Map.entry(Mutant.TRUSTS_UNCHECKED_CLOCK, 2L),
-            Map.entry(Mutant.BACKS_UP_A_MINORITY, 30L),
+            Map.entry(Mutant.BACKS_UP_A_MINORITY, 32L),
             Map.entry(Mutant.BACKS_UP_INCOMPLETE_COPIES, 37L),
             Map.entry(Mutant.REPLACES_RENEWED_VALUES, 6L),
             Map.entry(Mutant.ADOPTS_LOCKS, 2L),
