@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -232,12 +233,17 @@ final class Hindrances {
             return false;
         }
         PurgeInquiries inquiries = cluster.reachableQuorums().purgeInquiries();
-        return inquiries.awaitsWitness(
-                id,
-                partition,
-                node.disk().durable().promisedFence(partition),
-                topology.remainingOwners(partition, id),
-                other -> cluster.node(other).isWorking() && cluster.network().isConnected(id, other));
+        PurgeFence promised = node.disk().durable().promisedFence(partition);
+        Predicate<NodeId> isReachable =
+                other -> cluster.node(other).isWorking() && cluster.network().isConnected(id, other);
+        return inquiries.awaitsWitness(id, partition, promised, topology.remainingOwners(partition, id), isReachable)
+                || (!recoveries.mustHaveDeclaredDown()
+                        && inquiries.awaitsSuspect(
+                                id,
+                                partition,
+                                promised,
+                                isReachable,
+                                cluster.timeline().nowNanos()));
     }
 
     /** A wiped sole owner can't tell a joining node of its last purge, but may have told another one before. */

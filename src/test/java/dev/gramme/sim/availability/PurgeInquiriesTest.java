@@ -8,6 +8,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeReply.Knowledge;
 import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.sim.engine.Timeline;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -51,9 +52,43 @@ class PurgeInquiriesTest {
         assertFalse(waits(PARTITION, PurgeFence.NONE, FIRST, SECOND, ABSENT));
     }
 
+    @Test
+    void a_decisive_answer_leaves_a_node_waiting_until_it_stops_asking_an_absent_owner() {
+        answer(FIRST, Knowledge.CARRIED_OUT);
+        inquiries.sent(RESTORED, ABSENT, INQUIRY, 0);
+        inquiries.sent(RESTORED, ABSENT, INQUIRY, 5 * Timeline.SECOND);
+        assertTrue(awaitsSuspect(PARTITION, PurgeFence.NONE, 5 * Timeline.SECOND));
+        assertFalse(awaitsSuspect(PARTITION, PurgeFence.NONE, 6 * Timeline.SECOND));
+    }
+
+    @Test
+    void no_suspect_is_awaited_in_another_partition_or_after_the_promise() {
+        inquiries.sent(RESTORED, ABSENT, INQUIRY, 0);
+        assertFalse(awaitsSuspect(PARTITION + 1, PurgeFence.NONE, 0));
+        assertFalse(awaitsSuspect(PARTITION, PURGE, 0));
+    }
+
+    @Test
+    void an_owner_that_is_reachable_or_has_answered_is_not_awaited() {
+        inquiries.sent(RESTORED, FIRST, INQUIRY, 0);
+        answer(ABSENT, Knowledge.CARRIED_OUT);
+        assertFalse(awaitsSuspect(PARTITION, PurgeFence.NONE, 0));
+    }
+
+    @Test
+    void a_second_owner_that_has_missed_the_purge_ends_the_wait_for_a_suspect() {
+        inquiries.sent(RESTORED, ABSENT, INQUIRY, 0);
+        answer(FIRST, Knowledge.MISSED);
+        assertFalse(awaitsSuspect(PARTITION, PurgeFence.NONE, 0));
+    }
+
+    private boolean awaitsSuspect(int partition, PurgeFence promised, long nowNanos) {
+        return inquiries.awaitsSuspect(RESTORED, partition, promised, owner -> !owner.equals(ABSENT), nowNanos);
+    }
+
     private void answer(NodeId owner, Knowledge knowledge) {
-        inquiries.sent(RESTORED, owner, INQUIRY);
-        inquiries.sent(owner, RESTORED, new PurgeReply.PurgeStatus(INQUIRY.id(), knowledge));
+        inquiries.sent(RESTORED, owner, INQUIRY, 0);
+        inquiries.sent(owner, RESTORED, new PurgeReply.PurgeStatus(INQUIRY.id(), knowledge), 0);
     }
 
     private boolean waits(int partition, PurgeFence promised, NodeId... otherOwners) {

@@ -101,7 +101,18 @@ public final class Recoveries {
 
     /** Whether no fault has begun or ended for so long that the node must know which others it can reach. */
     boolean isCalmFor(NodeId node) {
-        long nanos = reachesMajority(node) ? DETECTION_NANOS : MINORITY_DETECTION_NANOS;
+        return hasBeenCalm(reachesMajority(node) ? DETECTION_NANOS : MINORITY_DETECTION_NANOS);
+    }
+
+    /**
+     * Whether unreachable nodes must be declared down by now, and not only suspected. A suspicion that no other node
+     * shares lasts three times as long, also in a majority.
+     */
+    boolean mustHaveDeclaredDown() {
+        return hasBeenCalm(MINORITY_DETECTION_NANOS);
+    }
+
+    private boolean hasBeenCalm(long nanos) {
         return !isWithin(cluster.undisturbedSinceNanos(), nanos + farNanos())
                 && cluster.network().conditions().isReliable()
                 && cluster.network().splits().stream().allMatch(Cut::isClean);

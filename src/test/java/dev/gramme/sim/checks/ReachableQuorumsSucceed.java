@@ -94,7 +94,7 @@ public final class ReachableQuorumsSucceed extends LiveChecker {
                 backlogs.sent(from, to, message, lateOrLost, cluster.timeline().nowNanos());
                 slowReplicas.sent(
                         from, to, message, lateOrLost, cluster.timeline().nowNanos());
-                purgeInquiries.sent(from, to, message);
+                purgeInquiries.sent(from, to, message, cluster.timeline().nowNanos());
                 inFlight.forEach(request -> request.sent(from, to, message, lateMillis));
                 cluster.strongMajorities().sent(from, to, message, lateMillis);
             }
