@@ -42,6 +42,7 @@ import java.util.function.IntSupplier;
  */
 final class BucketRegistry {
     private static final long EXPIRY_CHECK_NANOS = 60_000_000_000L;
+    private static final long TICKS_PER_MILLI = HybridLogicalClock.firstOf(1);
 
     /** Bounds the size of one push. The other members get the rest when they compare catalogues. */
     private static final int MAX_PUSHED_CHECKS = 64;
@@ -154,6 +155,12 @@ final class BucketRegistry {
         // The later time wins a merge, so the change must be later than the present properties, even if their time came
         // from a clock that is far ahead. Adding 2 leaves one time in between, which TableAgreement.emptied uses.
         long time = Math.max(clock.tick(now.wallMillis()), Math.max(after, present.time()) + 2);
+        // A time that is ahead of the wall clock follows from the saved catalogue alone. If a crash loses a new index,
+        // its repetition would get the same time, and so inherit outdated entries and the markers that declare them
+        // complete. An offset from the wall clock tells the two apart.
+        if (!asked.indexes().isEmpty() && HybridLogicalClock.millis(time) > now.wallMillis()) {
+            time += Math.floorMod(now.wallMillis(), TICKS_PER_MILLI);
+        }
         boolean changesPolicy = set.named().contains(BucketProperty.POLICY) && asked.policy() != present.policy();
         // Under another conflict policy, readers see other values in the same states, so the existing index entries may
         // be wrong. Treat all indexes as new, so that they are built again.
