@@ -50,7 +50,9 @@ public final class Offers {
             return false;
         }
         // The records of a batch must all reach the same coordinator.
-        if (context.operations().isTogether() && !request.isStrong()) {
+        boolean isInBatch = context.operations().isTogether()
+                || !context.local().batchOf(request.key()).isEmpty();
+        if (isInBatch && !request.isStrong()) {
             return false;
         }
         // Both attempts may be taken. They must be harmless to repeat, or be recognised as one write.

@@ -75,8 +75,8 @@ public final class PutOperation extends Operation implements WriteWaiter {
     /** How this node's write of the new version has ended; null until then. */
     private @Nullable ReplicaStatus ownStatus;
 
-    /** The put as another node would get it; null for a renewal, shared changes, and the records of a batch. */
-    private final @Nullable CommandRequest forwardable;
+    /** All records of the put's batch; empty if it came alone. */
+    private final List<Key> batch;
 
     /** Whether a node has refused the state because it has promised or purged under a higher fence. */
     private boolean isOutdated;
@@ -110,7 +110,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
                 request.isStrict() ? event.cluster().view().topology().latest().version() : 0;
         this.sender = new VersionSender(this, request.key(), version, strictRing, context);
         this.decision = new PutDecision(plan, version, self);
-        this.forwardable = context.bundleSizes().mayBeInBatch(request.key()) ? null : request.asCommand();
+        this.batch = context.local().batchOf(request.key());
     }
 
     /**
@@ -372,10 +372,21 @@ public final class PutOperation extends Operation implements WriteWaiter {
         }
         if (decision.outcome(event.cluster().view()) instanceof PutOutcome outcome) {
             answer(outcome, event);
-        } else if (isOutdated && forwardable != null && plan.tooFewNodes() != null) {
+        } else if (forwardable() != null && plan.tooFewNodes() != null) {
             // Only late nodes could still complete the quorum. Another coordinator does not need them.
             answer(decision.indeterminate(), event);
         }
+    }
+
+    /**
+     * Returns the put as another coordinator would get it, if a node has refused this one's fence; otherwise null. A
+     * renewal and shared changes can't be forwarded. The records of a batch can only in a step that they take together,
+     * in which the next coordinator has room for all or for none.
+     */
+    private @Nullable CommandRequest forwardable() {
+        return isOutdated && (batch.size() <= 1 || context.bundleSizes().mayBeInBatch(request.key()))
+                ? request.asCommand()
+                : null;
     }
 
     private void answer(PutOutcome outcome, EventContext event) {
@@ -383,10 +394,11 @@ public final class PutOperation extends Operation implements WriteWaiter {
             event.out().count(MetricEvent.PUT_INDETERMINATE);
         }
         isAnswered = true;
-        if (outcome instanceof PutOutcome.Indeterminate && isOutdated && forwardable != null) {
+        if (outcome instanceof PutOutcome.Indeterminate && forwardable() instanceof CommandRequest command) {
             // The state includes what this node held, so it can't be sent under a higher fence. The command can, and
             // this node stores the version that another coordinator makes of it.
-            ForwardedCommand.failedHere(forwardable, outcome, event.nanos(), fence, event, context);
+            context.local().batchBegins(batch);
+            ForwardedCommand.failedHere(command, outcome, event.nanos(), fence, event, context);
         } else {
             request.answer(ReturnedDocument.addTo(outcome, request.write(), version.state()), event);
         }

@@ -3,10 +3,13 @@ package dev.gramme.protocol.coordinator.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
@@ -16,6 +19,8 @@ import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +35,9 @@ class FallbackWithoutPromiseTest {
             .toList();
     private final NodeId lagging = fallbacks.getFirst();
     private final NodeId promised = fallbacks.getLast();
+    private final List<Key> records = Stream.of("a", "b", "c")
+            .map(sort -> Key.of("b", new FullName(KEY.name(), Bytes.utf8(sort)), cluster.ring.partitions()))
+            .toList();
 
     @BeforeEach
     void promise() {
@@ -46,7 +54,7 @@ class FallbackWithoutPromiseTest {
 
         cluster.heal();
         cluster.sleep(30_000);
-        assertThat(read()).containsExactly("v");
+        assertThat(read(KEY)).containsExactly("v");
     }
 
     @Test
@@ -58,7 +66,7 @@ class FallbackWithoutPromiseTest {
         cluster.heal();
         cluster.sleep(30_000);
 
-        assertThat(read()).containsExactly("new");
+        assertThat(read(KEY)).containsExactly("new");
     }
 
     @Test
@@ -119,16 +127,66 @@ class FallbackWithoutPromiseTest {
         assertThat(promises).contains(PurgeFence.of(7));
     }
 
-    private List<String> read() {
-        GetOutcome outcome = cluster.get(owners.getFirst(), KEY, MiniCluster.options(3, 0, /* strict= */ true, 500));
+    @Test
+    void a_refused_batch_goes_to_the_other_fallback_in_one_message_and_takes_effect_once() {
+        owners.forEach(cluster::down);
+
+        assertThat(forwardsOfBatch()).singleElement().isInstanceOf(Message.Requests.class);
+
+        assertBatchWritten();
+        cluster.heal();
+        cluster.sleep(30_000);
+        assertThat(records).allSatisfy(key -> assertThat(read(key)).containsExactly("v"));
+    }
+
+    @Test
+    void a_batch_that_is_forwarded_after_a_timeout_is_not_hedged() {
+        owners.subList(1, 3).forEach(cluster::down);
+        cluster.lost = flight -> flight.to().equals(owners.getFirst());
+
+        assertThat(forwardsOfBatch())
+                .isNotEmpty()
+                .allSatisfy(message -> assertThat(((Message.Requests) message).all())
+                        .hasSameSizeAs(records)
+                        .allMatch(put -> ((Message.CoordinatePut) put).offerEndMillis() == 0));
+        assertBatchWritten();
+    }
+
+    /** Writes the records, and returns the messages that have taken them to other coordinators. */
+    private List<Message> forwardsOfBatch() {
+        List<Message> forwards = new ArrayList<>();
+        Predicate<MiniCluster.Flight> lost = cluster.lost;
+        cluster.lost = flight -> {
+            Message first = flight.message() instanceof Message.Requests several
+                    ? several.all().getFirst()
+                    : flight.message();
+            if (first instanceof Message.CoordinatePut) {
+                forwards.add(flight.message());
+            }
+            return lost.test(flight);
+        };
+        cluster.sendTogether(
+                lagging, records.stream().map(key -> command(key, "v")).toList());
+        cluster.sleep(5_010);
+        return forwards;
+    }
+
+    private void assertBatchWritten() {
+        assertThat(cluster.puts.values()).hasSameSizeAs(records).hasOnlyElementsOfType(PutOutcome.Written.class);
+    }
+
+    private List<String> read(Key key) {
+        GetOutcome outcome = cluster.get(owners.getFirst(), key, MiniCluster.options(3, 0, /* strict= */ true, 500));
         return MiniCluster.texts(((GetOutcome.Read) outcome).visible());
     }
 
     private PutOutcome put(String value) {
-        return cluster.put(
-                lagging,
-                MiniCluster.with(
-                        cluster.command(KEY, CausalContext.EMPTY, value),
-                        MiniCluster.options(1, 2, /* strict= */ false, 5_000)));
+        return cluster.put(lagging, command(KEY, value));
+    }
+
+    private PutCommand command(Key key, String value) {
+        return MiniCluster.with(
+                cluster.command(key, CausalContext.EMPTY, value),
+                MiniCluster.options(1, 2, /* strict= */ false, 5_000));
     }
 }
