@@ -36,6 +36,7 @@ import dev.gramme.protocol.coordinator.get.GetOperation;
 import dev.gramme.protocol.coordinator.list.DotsOperation;
 import dev.gramme.protocol.coordinator.list.Pages;
 import dev.gramme.protocol.coordinator.list.SurveyOperation;
+import dev.gramme.protocol.coordinator.put.ForwardPauses;
 import dev.gramme.protocol.coordinator.put.ForwardedCommand;
 import dev.gramme.protocol.coordinator.put.ForwardedPutFilter;
 import dev.gramme.protocol.coordinator.put.Offers;
@@ -204,7 +205,7 @@ public final class Coordinator {
         List<NodeId> candidates = ReplicaSelector.coordinators(request, event, context);
         boolean isBestHere = !candidates.isEmpty()
                 && candidates.getFirst().equals(context.self())
-                && !ForwardedCommand.needsFences(request, event.cluster());
+                && !ForwardPauses.needsFences(request, event.cluster());
         if (candidates.isEmpty()) {
             refusal = request.isStrong()
                     ? context.proposer().noMajority(request.partition(), event)
@@ -291,7 +292,7 @@ public final class Coordinator {
         if (request.isRead() && context.proposer().look(request, event, context)) {
             return;
         }
-        if (refusal == null && ForwardedCommand.needsFences(request, event.cluster()) && !operations.isFull()) {
+        if (refusal == null && ForwardPauses.needsFences(request, event.cluster()) && !operations.isFull()) {
             ForwardedCommand.start(
                     request, List.of(context.self()), /* isRefusedHere= */ false, NO_FENCES, event, context);
         } else if (refusal == null) {

@@ -4,11 +4,9 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
-import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.CommandRequest;
@@ -18,7 +16,6 @@ import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
-import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.hedge.Backlog;
 import dev.gramme.protocol.core.hedge.Hedging;
@@ -42,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests for strong keys, even reads, are forwarded to their proposer in the same way. The records of one batch
  * are separate puts that must all reach the same coordinator.
  *
- * <p>A change of a document also waits here while this node {@linkplain #needsFences needs the owners' fences}. If a
- * peer has forwarded the change, this node is its only candidate.
+ * <p>A change of a document also waits here while this node {@linkplain ForwardPauses#needsFences needs the owners'
+ * fences}. If a peer has forwarded the change, this node is its only candidate.
  */
 public final class ForwardedCommand extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =
@@ -54,7 +51,7 @@ public final class ForwardedCommand extends Operation {
         OFFERED,
         /** The next candidate is tried at {@code retryNanos}. */
         WAITING,
-        /** A candidate may soon be ready, so all are reviewed at {@code retryNanos}: see {@link BoundedWait}. */
+        /** A candidate may soon be ready, so all are reviewed at {@code retryNanos}: see {@link ForwardPauses}. */
         PAUSED,
         /** Only an answer, a new view or the deadline can lead on. */
         NO_CANDIDATE_LEFT,
@@ -69,6 +66,7 @@ public final class ForwardedCommand extends Operation {
     private final CommandRequest request;
     private final CoordinatorContext context;
     private final ForwardCandidates candidates;
+    private final ForwardPauses pauses;
     /** All records of the put's batch; empty if it came alone. */
     private final List<Key> batch;
 
@@ -77,7 +75,6 @@ public final class ForwardedCommand extends Operation {
     private long retryNanos;
     private boolean isHedged;
     private @Nullable Decision decision;
-    private @Nullable BoundedWait boundedWait;
     /** The client's answer if every candidate refuses or can't be reached. */
     private PutOutcome.Failed refusal;
     /** Set if a candidate may have written the put. It then takes precedence over any refusal. */
@@ -110,6 +107,7 @@ public final class ForwardedCommand extends Operation {
         this.refusal = refusal;
         this.context = context;
         this.candidates = new ForwardCandidates(this, request, beganNanos, event, context);
+        this.pauses = new ForwardPauses(request, candidates, context);
         this.batch = context.local().batchOf(request.key());
     }
 
@@ -209,15 +207,18 @@ public final class ForwardedCommand extends Operation {
                 forward(candidate, event);
                 return;
             }
-            if (awaitsFences(event) || takeHere(event)) {
+            if (pauses.awaitsFences(event)) {
+                pause(event);
+                return;
+            }
+            if (takeHere(event)) {
                 return;
             }
         }
 
-        if (awaitsRing(event)) {
-            return;
-        }
-        if (candidates.silent().isEmpty()) {
+        if (pauses.awaitsRing(refusal, event)) {
+            pause(event);
+        } else if (candidates.silent().isEmpty()) {
             answer(indeterminate == null ? refusal : indeterminate, event);
         } else if (candidates.silentNodes().noneMatch(event.cluster().view()::mayAnswer)) {
             answerIndeterminate(
@@ -225,51 +226,9 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
-    /** Pauses a strong command if a candidate or this node may be about to end a ring change. Returns true if so. */
-    private boolean awaitsRing(EventContext event) {
-        ClusterView view = event.cluster().view();
-        boolean mayLagHere = request.isStrong()
-                && view.topology().mayHaveMoved(partition)
-                && refusal.failure() == Failure.UNAVAILABLE
-                && candidates.silentNodes().noneMatch(view::mayAnswer);
-        if (!mayLagHere && !candidates.isAnyInOtherRing()) {
-            return false;
-        }
-        if (boundedWait == null) {
-            boundedWait = BoundedWait.forRing(request.deadlineNanos(), event, context);
-        }
-        return pauses(boundedWait, event);
-    }
-
-    /**
-     * Whether this node should hear from another owner before it coordinates the command. A change of a document
-     * contains the copy that it is built on, which may stem from a disk snapshot and have been purged since.
-     */
-    public static boolean needsFences(CommandRequest request, ClusterState cluster) {
-        return !request.isStrong()
-                && cluster.purgeFences().awaitsOwners(request.partition(), cluster.view())
-                && cluster.policy(request.key()) == ConflictPolicy.MERGE;
-    }
-
-    /** Asks for the owners' fences and pauses the command, if this node needs them. Returns true if so. */
-    private boolean awaitsFences(EventContext event) {
-        if (!needsFences(request, event.cluster())) {
-            return false;
-        }
-        event.cluster().purgeFences().askOwners(partition);
-        if (boundedWait == null) {
-            boundedWait = BoundedWait.forFences(request.deadlineNanos(), event, context);
-        }
-        return pauses(boundedWait, event);
-    }
-
-    private boolean pauses(BoundedWait wait, EventContext event) {
-        if (wait.isOver(event)) {
-            return false;
-        }
+    private void pause(EventContext event) {
         phase = Phase.PAUSED;
-        retryNanos = wait.nextRetryNanos(event);
-        return true;
+        retryNanos = pauses.nextRetryNanos(event);
     }
 
     /** Returns whether this operation has ended, usually because a new one at this node will answer the client. */
@@ -320,7 +279,7 @@ public final class ForwardedCommand extends Operation {
         ForwardAttempt first = candidates.silent().getFirst();
         NodeId second = ReplicaSelector.coordinators(request, event, context).stream()
                 .filter(node -> candidates.mayTry(node, event) && candidates.isHealthyOwner(node, event))
-                .filter(node -> !node.equals(context.self()) || !needsFences(request, event.cluster()))
+                .filter(node -> !node.equals(context.self()) || !ForwardPauses.needsFences(request, event.cluster()))
                 .findFirst()
                 .orElse(null);
         // If there is no hedge now, look again soon: an owner or the budget may have become available.
