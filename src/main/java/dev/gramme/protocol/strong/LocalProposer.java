@@ -8,6 +8,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -52,6 +53,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Apart from that, {@link PacedWrites} throttles all writes to a change stream whose publisher has fallen behind.
  */
 public final class LocalProposer implements Proposer {
+    private static final int MAX_RIVAL_BALLOTS = 1_024;
+
     private final LargeRounds memory;
     private final Acceptor acceptor;
     private final LaggingOwners laggingOwners;
@@ -61,6 +64,12 @@ public final class LocalProposer implements Proposer {
 
     /** The round in progress for each key. Used only for lookups. */
     private final Map<Key, Round> rounds = new HashMap<>();
+
+    /**
+     * The ballot that has outbid a key's last round, if that ended undecided. This node's own state may not show it, so
+     * the next round would skip the Prepare, be outbid again, and perhaps end just as early. Used only for lookups.
+     */
+    private final Map<Key, Ballot> rivalBallots = new HashMap<>();
 
     /**
      * The parked commands of each key, in lists that are never empty. They count as operations of the loop, which
@@ -247,9 +256,20 @@ public final class LocalProposer implements Proposer {
         }
     }
 
+    /** Lets the next round of {@code key} begin above this ballot. */
+    void rememberRival(Key key, Ballot ballot) {
+        if (rivalBallots.size() >= MAX_RIVAL_BALLOTS) {
+            // Forgetting is safe: the owners report the ballot again.
+            rivalBallots.clear();
+        }
+        rivalBallots.put(key, ballot);
+    }
+
     private void startRound(List<StrongCommand> commands, EventContext event, CoordinatorContext context) {
-        Round round = new Round(commands, this, event, context);
-        rounds.put(commands.getFirst().request().key(), round);
+        Key key = commands.getFirst().request().key();
+        Ballot rival = Objects.requireNonNullElse(rivalBallots.remove(key), Ballot.NONE);
+        Round round = new Round(commands, rival, this, event, context);
+        rounds.put(key, round);
         context.operations().add(round);
         round.begin(event);
         context.operations().stepped(round);

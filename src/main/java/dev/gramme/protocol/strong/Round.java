@@ -93,18 +93,24 @@ final class Round extends Operation {
     /** Null unless the round is preparing or accepting. */
     private @Nullable Poll poll;
 
-    /** The highest ballot by which this round was outbid. */
-    private Ballot highest = Ballot.NONE;
+    /** The highest ballot by which this round, or an undecided one just before it, was outbid. */
+    private Ballot highest;
 
     /** The ballot of the latest poll. */
     private Ballot lastBallot = Ballot.NONE;
 
     private long pollOpenedNanos;
 
-    Round(List<StrongCommand> commands, LocalProposer proposer, EventContext event, CoordinatorContext context) {
+    Round(
+            List<StrongCommand> commands,
+            Ballot highest,
+            LocalProposer proposer,
+            EventContext event,
+            CoordinatorContext context) {
         super(commands.getFirst().request().key(), commands.getFirst().partition, event);
         this.key = commands.getFirst().request().key();
         this.commands = commands;
+        this.highest = highest;
         this.proposer = proposer;
         this.acceptor = proposer.acceptor();
         this.context = context;
@@ -421,6 +427,8 @@ final class Round extends Operation {
             asked.checkDecided();
             lateOwners.addAll(asked.silentOnDelta());
             commands.subList(outcomes.size(), commands.size()).forEach(command -> command.reportProgress(event));
+            // A majority has followed this node, so no rival matters to the next round.
+            highest = Ballot.NONE;
             end(outcomes, event);
         } else if (!hasOwnVote
                 || (isDue && asked.majority().isOutdated(event.cluster().view()))) {
@@ -468,6 +476,9 @@ final class Round extends Operation {
     private void end(List<PutOutcome> answers, EventContext event) {
         closePoll(lateOwners.isEmpty() ? Phase.ENDED : Phase.LINGERING);
         timers.linger(event);
+        if (highest.isAbove(Ballot.NONE)) {
+            proposer.rememberRival(key, highest);
+        }
         proposer.roundEnded(key, new ArrayList<>(commands.subList(answers.size(), commands.size())), event, context);
         for (int i = 0; i < answers.size(); i++) {
             commands.get(i).answer(answers.get(i), event);

@@ -332,6 +332,34 @@ class ProposingRulesTest {
         assertThat(owners.sent(Message.Declined.class)).containsExactly(new Message.Declined(1, false, hasProposed));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_proposer_whose_outbid_round_has_ended_undecided_prepares_above_the_rival(boolean isHandedBack) {
+        propose();
+        owners.votes(owners.second);
+        promiseToRival(owners.second);
+        if (isHandedBack) {
+            nodes.deliver(
+                    owners.third,
+                    owners.first,
+                    new Message.CoordinatePut(++lastId, put(), PurgeFence.NONE, 0, nodes.wallMillis() + 20));
+        } else {
+            forward(owners.first, put().withTimeoutMillis(31));
+        }
+        nodes.pass(30);
+        owners.votes(owners.second);
+        nodes.pass(100);
+        assertThat(owners.last(VoteRequest.class)).isNotInstanceOf(VoteRequest.Prepare.class);
+
+        begin();
+
+        assertThat(owners.last(VoteRequest.Prepare.class).ballot().isAbove(rival))
+                .isTrue();
+        owners.votes(owners.second);
+        owners.votes(owners.second);
+        assertThat(outcomes().getLast()).isInstanceOf(PutOutcome.Written.class);
+    }
+
     @Test
     void a_node_is_not_prepared_while_a_round_asks_the_old_owners_alone() {
         propose();
