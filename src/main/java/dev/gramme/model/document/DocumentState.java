@@ -323,7 +323,7 @@ public final class DocumentState {
         // The client writes back a read that is older than the document's history. Nobody can tell which fields it has
         // edited, and writing all of them would undo the changes since. So it must read again. A PUT without a context
         // has no read to reconstruct.
-        if (change.isReadModifyWrite() && !seen.isEmpty() && !before.changes().canReconstruct(seen, state.context())) {
+        if (change.isReadModifyWrite() && !seen.isEmpty() && !before.canReconstruct(seen, state.context())) {
             throw new RefusedChangeException(Document.OUTDATED);
         }
         DocumentLimits.checkContext(change, seen, state.context());

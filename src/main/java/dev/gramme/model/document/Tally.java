@@ -153,14 +153,36 @@ record Tally(
     @Nullable
     BigDecimal amountReadIn(CausalContext seen, Map<Dot, CausalContext> unsettled) {
         Point upTo = lastSeenIn(seen);
-        Point after = resetPointAmong(change -> seen.covers(change) && !unsettled.containsKey(change));
+        Point after = Point.NONE;
+        for (Reset reset : resets) {
+            // An unsettled write may have reset more since the client read it.
+            CausalContext replaced = unsettled.get(reset.by());
+            if (seen.covers(reset.by())
+                    && (replaced == null || reset.upTo().counter() <= replaced.contiguousCounterOf(actor))) {
+                after = reset.upTo();
+            }
+        }
         // The number that an unsettled write has rewritten includes the increments that the write's client had read, so
-        // only later ones were added to it.
+        // only later ones were added to it. Settling may have taken that reset back.
         for (CausalContext one : unsettled.values()) {
             Point replaced = lastKnownIn(one);
             after = replaced.counter() > after.counter() ? replaced : after;
         }
         return upTo.counter() > after.counter() && isCounted(after, upTo) ? amount(after, upTo) : null;
+    }
+
+    /**
+     * Whether a client with the context {@code seen} has read increments on top of the number that an unsettled write
+     * has rewritten, and neither {@code recent} nor a reset tells their amount any more.
+     *
+     * @param replaced the changes whose increments that number includes
+     */
+    boolean hasForgottenAmountAfter(Dot write, CausalContext replaced, CausalContext seen) {
+        long counter = replaced.contiguousCounterOf(actor);
+        return !remembersSumIn(replaced)
+                && counter < seen.contiguousCounterOf(actor)
+                && counter > resetPointIn(seen).counter()
+                && resets.stream().noneMatch(reset -> reset.by().equals(write));
     }
 
     /** Whether a client with this context has read some of it. */

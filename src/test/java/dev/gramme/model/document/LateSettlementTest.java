@@ -317,6 +317,44 @@ class LateSettlementTest {
         assertHealsTo(source.read());
     }
 
+    /** Leaves the writer with an unsettled put of n = 1, and with a concurrent increment that is forgotten first. */
+    private void putBesideOlderIncrement() {
+        source.patch(json("{'increment':{'/n':1}}"));
+        source.patch(json("{'set':{'/k':1}}"));
+        TestReplica third = new TestReplica(3, time);
+        third.receive(source);
+        source.patch(json("{'increment':{'/n':10}}"));
+        writer.receive(source);
+        time.wallMillis += RetryWindow.DAY_MILLIS * 3 / 4;
+        third.patch(json("{'set':{'/e':1}}"));
+        writer.put(json("{'e':2,'k':1,'n':1}"), third.context());
+        source.receive(third);
+        time.wallMillis += RetryWindow.DAY_MILLIS / 2;
+    }
+
+    @Test
+    void a_rewritten_number_is_untouched_although_the_sum_that_it_replaced_is_forgotten() {
+        putBesideOlderIncrement();
+        writer.patch(json("{'set':{'/z':0}}"));
+        TestReplica other = new TestReplica(4, time);
+        other.receive(writer);
+        other.patch(json("{'remove':['/n']}"));
+        writer.put(json("{'e':3,'k':1,'n':11,'z':0}"), writer.context());
+        writer.receive(other);
+        assertThat(writer.read()).isEqualTo(json("{'e':3,'k':1,'z':0}"));
+    }
+
+    @Test
+    void a_put_is_refused_if_its_client_read_a_rewritten_number_that_is_withdrawn_and_whose_sum_is_forgotten() {
+        putBesideOlderIncrement();
+        source.receive(writer);
+        source.patch(json("{'set':{'/z':0}}"));
+        assertThatThrownBy(() -> source.put(writer.read(), writer.context())).hasMessage(Document.OUTDATED);
+
+        source.put(json("{'e':3,'k':1,'n':11}"), source.context());
+        assertThat(source.read()).isEqualTo(json("{'e':3,'k':1,'n':11}"));
+    }
+
     @Test
     void the_log_stays_short_and_no_field_is_lost_after_many_such_puts() {
         read(true);

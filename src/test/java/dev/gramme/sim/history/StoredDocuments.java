@@ -76,6 +76,35 @@ public final class StoredDocuments {
                         && !context.covers(memory.logOf(birth).forgotten()));
     }
 
+    /**
+     * Returns whether a put's client has read an unsettled write together with an increment that this write's client
+     * had not read, and some node had dropped that increment from the log.
+     */
+    public boolean buildsOnOutdated(DocumentChange put, CausalContext context, long untilNanos) {
+        Key key = put.write().key();
+        List<DocumentChange> all = documents.changesOf(key);
+        List<Dot> increments = all.stream()
+                .filter(change -> change.amount() > 0)
+                .flatMap(change -> copiesOf(change, untilNanos).stream())
+                .map(Copy::dot)
+                .filter(dot -> context.covers(dot) && isForgotten(key, dot, untilNanos))
+                .toList();
+        return put.kind() == Kind.PUT
+                && all.stream()
+                        .filter(write ->
+                                isUninformed(write, untilNanos) && hasAny(context, copiesOf(write, untilNanos)))
+                        .flatMap(write -> write.write().contexts().stream())
+                        .anyMatch(read ->
+                                !context.covers(read) && !increments.stream().allMatch(read::covers));
+    }
+
+    private boolean isForgotten(Key key, Dot change, long untilNanos) {
+        KeyMemory memory = forgetting.memoryOf(key);
+        return memory.births().stream()
+                .anyMatch(birth -> birth.atNanos() <= untilNanos
+                        && memory.logOf(birth).forgotten().covers(change));
+    }
+
     public boolean isUninformed(DocumentChange change, long untilNanos) {
         KeyMemory memory = forgetting.memoryOf(change.write().key());
         return replacesOwnRead(change)

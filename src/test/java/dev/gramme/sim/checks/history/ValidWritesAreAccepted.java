@@ -7,6 +7,7 @@ import dev.gramme.sim.history.DocumentChange.Kind;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.StoredDocuments;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,15 +40,19 @@ public final class ValidWritesAreAccepted implements Checker {
         }
     }
 
-    /** A put or delete gets 409 if the document no longer remembers all changes since its context. */
+    /**
+     * A put or delete gets 409 if the document no longer remembers all changes since its context. For a put, that
+     * includes the increments since the context of an unsettled write that its client has read.
+     */
     private static boolean isRefusedAsOutdated(DocumentChange change, Write.Attempt attempt, History history) {
+        StoredDocuments stored = history.storedDocuments();
         return (change.kind() == Kind.PUT || change.kind() == Kind.DELETE)
                 && hasFailed(attempt, Failure.CHANGE_REFUSED)
                 && change.write().contexts().stream()
                         .anyMatch(context -> context.ranges().size() > MAX_ALTERNATING_SAVES
                                 || (!context.isEmpty()
-                                        && history.storedDocuments()
-                                                .isOutdated(change.write().key(), context, attempt.answeredNanos())));
+                                        && stored.isOutdated(change.write().key(), context, attempt.answeredNanos()))
+                                || stored.buildsOnOutdated(change, context, attempt.answeredNanos()));
     }
 
     /** A renewal needs a document, and a forced expiry one that has not changed since its read. */
