@@ -86,10 +86,16 @@ final class DeliberateRemovals {
                 .findFirst();
     }
 
-    /** Returns the changes that have removed the part itself, and not only a duplicate of it. */
-    private static Set<Stamp> removersOf(Part part) {
+    /**
+     * Returns the changes that have removed the part itself, or an uninformed write's copy that stood for it, and not
+     * only a duplicate of it.
+     */
+    private Set<Stamp> removersOf(Part part) {
+        Dot own = part.written().dot();
         return part.removals().stream()
-                .filter(removal -> removal.written().equals(part.written().dot()))
+                .filter(removal -> removal.written().equals(own)
+                        || (copying.contains(removal.written())
+                                && !repeated.firstDotOf(removal.written()).equals(repeated.firstDotOf(own))))
                 .map(Removal::by)
                 .collect(Collectors.toCollection(HashSet::new));
     }

@@ -389,6 +389,24 @@ class ListTest {
         assertThat(one.read()).isEqualTo("absent");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            [0,0] | [1,1]
+            ['x'] | ['a','a']
+            """)
+    void a_rewritten_list_stays_away_if_its_base_was_removed_as_the_copy_of_an_earlier_put(
+            String array, String appended) {
+        TestReplica three = new TestReplica(3, time);
+        one.put(document(array), CausalContext.EMPTY);
+        two.put(one.read(), one.context());
+        two.patch(appending(appended));
+        three.put(two.read(), two.context());
+        two.patch(json("{'remove':['/log']}"));
+        one.receive(two);
+        one.receive(three);
+        assertThat(one.read()).isEqualTo("{}");
+    }
+
     @Test
     void a_delete_removes_a_list_that_was_rewritten_since_its_client_read_it() {
         one.patch(appending("[1,2]"));
