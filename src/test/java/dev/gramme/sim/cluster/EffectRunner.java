@@ -42,6 +42,7 @@ final class EffectRunner {
     private final SimCluster cluster;
     private final ClientRequests requests;
     private final IncompletePartitions incompletePartitions;
+    private final ForwardedWrites forwardedWrites;
     private ClusterView view;
     private boolean hasFetchedCatalogue;
     /** The addresses of the nodes that this one keeps connections to; null until the control plane publishes them. */
@@ -58,7 +59,12 @@ final class EffectRunner {
         this.cluster = node.cluster();
         this.requests = requests;
         this.incompletePartitions = incompletePartitions;
+        this.forwardedWrites = new ForwardedWrites(cluster);
         this.view = view;
+    }
+
+    ForwardedWrites forwardedWrites() {
+        return forwardedWrites;
     }
 
     ClusterView view() {
@@ -189,6 +195,7 @@ final class EffectRunner {
         ClusterView before = view;
         ClusterView next = cluster.olderVersions().seenBy(node.id(), published);
         view = next;
+        forwardedWrites.viewReplaced(before);
         // The only member of a ring is current without having compared its catalogue.
         hasFetchedCatalogue |=
                 !before.isCurrent() && next.isCurrent() && next.ring().members().size() > 1;
@@ -307,6 +314,7 @@ final class EffectRunner {
         if (message instanceof Message.ReplicaPutReply reply) {
             cluster.acknowledgements().replied(node.id(), to, reply);
         }
+        forwardedWrites.sent(to, message);
         cluster.votes().sent(node.id(), to, message);
         cluster.rollbacks().sent(node.id(), to, message);
         cluster.ringChangeRules().sent(node.id(), to, message);

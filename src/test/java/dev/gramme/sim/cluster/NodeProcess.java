@@ -15,6 +15,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupRequest;
@@ -296,6 +297,14 @@ public final class NodeProcess {
     /** Returns the view that the control plane published last. */
     public ClusterView view() {
         return effectRunner.view();
+    }
+
+    /**
+     * Whether this process has forwarded a write that returns an item to a node that has crashed since the given time,
+     * or that it has suspected since. That node may be back by now.
+     */
+    public boolean hasProposerFailed(Bytes idempotencyKey, long sinceNanos) {
+        return effectRunner.forwardedWrites().hasProposerFailed(idempotencyKey, sinceNanos, view());
     }
 
     /** Whether the wait for a member with the same catalogue is over. A process waits only once. */

@@ -1,9 +1,9 @@
 package dev.gramme.sim.clients.strong;
 
 import dev.gramme.model.item.ItemResult;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Refusal;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.sim.cluster.NodeProcess;
@@ -34,10 +34,10 @@ final class AwaitedResult {
                 && String.valueOf(refusal.getMessage()).endsWith("not known any more");
     }
 
-    void answered(Object answer, NodeProcess asked, Key key, StrongOperation write) {
+    void answered(Object answer, NodeProcess asked, Bytes idempotencyKey, StrongOperation write) {
         if (answer instanceof ItemResult) {
             write.firstResult(FirstResult.RETURNED);
-        } else if (isLost(answer) && hasProposerFailed(asked, key)) {
+        } else if (isLost(answer) && hasProposerFailed(asked, idempotencyKey)) {
             write.firstResult(FirstResult.LOST_WITH_PROPOSER);
         } else if (isLost(answer)) {
             write.firstResult(haveMostClocksJumped() ? FirstResult.LOST_IN_CLOCK_JUMP : FirstResult.LOST);
@@ -53,11 +53,10 @@ final class AwaitedResult {
                 && times.excuse(sentNanos, nowNanos) == Excuse.MOST_CLOCKS_WRONG;
     }
 
-    private boolean hasProposerFailed(NodeProcess asked, Key key) {
+    private boolean hasProposerFailed(NodeProcess asked, Bytes idempotencyKey) {
         return cluster.timeline().nowNanos() - sentNanos >= TIMEOUT_NANOS
                 || givenUp() > givenUpBefore
-                || !asked.topology().settled().owners(cluster.partitionOf(key)).stream()
-                        .allMatch(asked.view()::isReadable);
+                || asked.hasProposerFailed(idempotencyKey, sentNanos);
     }
 
     private long givenUp() {

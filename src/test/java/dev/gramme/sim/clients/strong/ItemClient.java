@@ -232,7 +232,7 @@ public final class ItemClient {
         new ReplyOrTimeout<Answer>(timeline, TIMEOUT_NANOS, answer -> {
                     Result result = answer == null ? Result.UNKNOWN : answer.result;
                     if (answer != null && isAlone && !hasOlderOwners && returned != Returned.NONE) {
-                        awaited.answered(answer.outcome, process, call.key(), operation);
+                        awaited.answered(answer.outcome, process, call.idempotencyKey(), operation);
                     }
                     Set<String> shown =
                             answer != null && answer.outcome instanceof ItemResult done && returned != Returned.NONE
