@@ -131,7 +131,7 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
             return;
         }
         Key key = command.key();
-        int needed = cluster.quorums().leastCopies(command.options());
+        int needed = cluster.quorums().leastCopies(by, command.options());
         int partition = cluster.partitionOf(key);
         SortedSet<NodeId> owners = new TreeSet<>(cluster.rings().settled().owners(partition));
         cluster.serving().forEach(process -> owners.addAll(process.topology().owners(partition)));

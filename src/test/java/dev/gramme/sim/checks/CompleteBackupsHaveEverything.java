@@ -94,7 +94,7 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
                 .reduce((one, other) -> one.isAbove(other) ? other : one)
                 .orElse(Ballot.NONE);
         boolean isStrong = !ballot.equals(Ballot.NONE);
-        int w = isStrong ? ring.majority() : cluster.quorums().leastCopies(command.options());
+        int w = isStrong ? ring.majority() : cluster.quorums().leastCopies(by.node(), command.options());
         byKey.computeIfAbsent(key, first -> new ArrayList<>())
                 .add(new Acknowledged(
                         key,

@@ -41,7 +41,7 @@ public final class LocalWritesStayReadable extends LiveChecker {
                     site,
                     command.key(),
                     written.dot(),
-                    cluster.quorums().ofWrite(command.options()),
+                    cluster.quorums().ofWrite(by.node(), command.options()),
                     askedNanos,
                     nowNanos());
             writes.add(write);

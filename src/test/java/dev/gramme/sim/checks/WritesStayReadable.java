@@ -41,7 +41,7 @@ public final class WritesStayReadable extends LiveChecker {
         if (!(outcome instanceof PutOutcome.Written written)) {
             return;
         }
-        int w = cluster.quorums().ofWrite(command.options());
+        int w = cluster.quorums().ofWrite(by, command.options());
         AcknowledgedWrite write = new AcknowledgedWrite(
                 command.key(),
                 written.dot(),

@@ -82,8 +82,8 @@ public record ClientQuorums(SimCluster cluster) {
     }
 
     /** Returns the W of a write for the history. A sloppy write at N = 1 may stay a single hint when N rises. */
-    public int ofWrite(RequestOptions options) {
-        int w = cluster.sites().quorumOf(options, options.w());
+    public int ofWrite(NodeId asked, RequestOptions options) {
+        int w = cluster.sites().quorumOf(asked, options, options.w());
         return areNumbers() ? w : Math.min(w, options.strict() || mayLoseDisk() ? 2 : 1);
     }
 
@@ -97,8 +97,8 @@ public record ClientQuorums(SimCluster cluster) {
     }
 
     /** Returns how many nodes must have a write that is acknowledged now, whichever ring its coordinator used. */
-    public int leastCopies(RequestOptions options) {
-        int w = ofWrite(options);
+    public int leastCopies(NodeId asked, RequestOptions options) {
+        int w = ofWrite(asked, options);
         return areNumbers()
                 ? w
                 : ringsInUse()

@@ -99,7 +99,7 @@ public final class DeletingClient implements LocalClient {
         new ReplyOrTimeout<PutOutcome>(cluster.timeline(), timeout, outcome -> {
                     write.addAttempt(new Write.Attempt(
                             process.node(),
-                            cluster.quorums().ofWrite(command.options()),
+                            cluster.quorums().ofWrite(process.node(), command.options()),
                             false,
                             invoked,
                             cluster.timeline().nowNanos(),

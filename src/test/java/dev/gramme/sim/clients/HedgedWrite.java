@@ -112,7 +112,7 @@ public final class HedgedWrite {
 
         long invoked = timeline.nowNanos();
         long ahead = cluster.node(process.node()).clock().aheadMillis();
-        int w = cluster.quorums().ofWrite(options);
+        int w = cluster.quorums().ofWrite(process.node(), options);
         cluster.sites().recordStart(process.node(), options);
         inFlight++;
         new ReplyOrTimeout<PutOutcome>(

@@ -130,7 +130,7 @@ public final class Lister {
                 .withR(listing.r())
                 .withTimeoutMillis(TIMEOUT_MILLIS);
         RequestOptions options = isLocal ? asked.withQuorum(Quorum.LOCAL) : asked;
-        int r = cluster.sites().quorumOf(options, listing.r());
+        int r = cluster.sites().quorumOf(process.node(), options, listing.r());
         cluster.sites().recordStart(process.node(), options);
         ListCommand.Keys command = new ListCommand.Keys(
                 partition, range, listing.limit(), random.chance(range.hasRecords() ? 0.6 : 0.1), options);

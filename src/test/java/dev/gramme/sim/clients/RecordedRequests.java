@@ -36,7 +36,7 @@ public final class RecordedRequests {
     /** @param then receives null if no answer comes in time */
     public void get(NodeProcess process, Key key, RequestOptions options, Consumer<@Nullable GetOutcome> then) {
         NodeId asked = process.node();
-        int r = cluster.sites().quorumOf(options, options.r());
+        int r = cluster.sites().quorumOf(asked, options, options.r());
         cluster.sites().recordStart(asked, options);
         Consumer<Boolean> inSite = cluster.siteLatency().watch(process, key, options);
         long invoked = timeline.nowNanos();
@@ -96,7 +96,7 @@ public final class RecordedRequests {
             Consumer<Consumer<PutOutcome>> request,
             Consumer<@Nullable PutOutcome> then) {
         NodeId asked = process.node();
-        int w = cluster.quorums().ofWrite(options);
+        int w = cluster.quorums().ofWrite(asked, options);
         cluster.sites().recordStart(asked, options);
         Consumer<@Nullable PutOutcome> inSite = cluster.siteLatency().watchWrite(process, write, options);
         long invoked = timeline.nowNanos();

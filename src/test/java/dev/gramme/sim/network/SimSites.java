@@ -3,6 +3,7 @@ package dev.gramme.sim.network;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
@@ -49,15 +50,36 @@ public final class SimSites {
     }
 
     /**
-     * Returns how many owners a request waits for at least.
+     * Returns how many owners a request to {@code node} waits for at least.
      *
      * @param asked its R or W
      */
-    public int quorumOf(RequestOptions options, int asked) {
+    public int quorumOf(NodeId node, RequestOptions options, int asked) {
         if (options.quorum() == Quorum.LOCAL) {
-            return cluster.scenario().replicas() > cluster.scenario().sites() ? 2 : 1;
+            boolean hasSeveralOwners =
+                    cluster.scenario().replicas() > cluster.scenario().sites()
+                            && !mayHaveSoleMember(node, options.timeoutMillis());
+            return hasSeveralOwners ? 2 : 1;
         }
         return asked == 0 ? cluster.bucketQuorum() : asked;
+    }
+
+    /**
+     * Whether the node's site may have a single member during a request that begins or ends now, as when one node joins
+     * a lost site. Destroyed members don't count, because their removal may be completed during the request.
+     */
+    private boolean mayHaveSoleMember(NodeId node, long timeoutMillis) {
+        return cluster.rings()
+                .since(cluster.timeline().nowNanos() - timeoutMillis * Timeline.MILLI)
+                .anyMatch(ring -> survivorsInSiteOf(node, ring) < 2);
+    }
+
+    private long survivorsInSiteOf(NodeId node, Ring ring) {
+        String site = ring.members().containsKey(node) ? ring.zoneOf(node) : zoneOf(node);
+        return ring.memberIds().stream()
+                .filter(member ->
+                        ring.zoneOf(member).equals(site) && !cluster.pool().isDestroyed(member))
+                .count();
     }
 
     /** Returns the options of a client in these sites: with time for the link, and local if the client wants that. */

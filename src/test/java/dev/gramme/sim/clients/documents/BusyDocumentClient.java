@@ -116,7 +116,7 @@ public final class BusyDocumentClient {
     private void send(NodeProcess entry, Write write, PutCommand command, Runnable then) {
         long invoked = timeline.nowNanos();
         long ahead = cluster.node(entry.node()).clock().aheadMillis();
-        int w = cluster.quorums().ofWrite(options);
+        int w = cluster.quorums().ofWrite(entry.node(), options);
         new ReplyOrTimeout<PutOutcome>(timeline, (options.timeoutMillis() + 300) * Timeline.MILLI, outcome -> {
                     write.addAttempt(
                             new Write.Attempt(entry.node(), w, false, invoked, timeline.nowNanos(), ahead, outcome));

@@ -248,7 +248,7 @@ public final class ItemClient {
                         process,
                         () -> call.begin(hasOlderOwners),
                         (put, written) -> {
-                            int w = cluster.quorums().leastCopies(put.options());
+                            int w = cluster.quorums().leastCopies(process.node(), put.options());
                             cluster.itemUpdates().acknowledged(operation, written, w, askedNanos, timeline.nowNanos());
                         },
                         reply));
