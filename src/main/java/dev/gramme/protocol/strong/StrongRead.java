@@ -29,6 +29,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -149,6 +150,10 @@ final class StrongRead extends Operation {
         }
         context.operations().add(read);
         context.hedging().earn();
+        if (request.replyTarget() instanceof ReplyTarget.Peer peer
+                && view.topology().settled().owns(peer.node(), request.partition())) {
+            read.askAll(event);
+        }
         read.advance(event);
         read.armHedge(event);
         read.candidates.forEach(context.latency()::skipped);
@@ -236,6 +241,18 @@ final class StrongRead extends Operation {
     private boolean mayAgree() {
         Predicate<NodeId> may = owner -> agreeing.contains(owner) || waiting.contains(owner);
         return may.test(context.self()) && majority.isReachedBy(may);
+    }
+
+    /**
+     * Another owner has tried this read, or could not, so some owner probably disagrees or is slow. Finding that out
+     * again one owner at a time would take a round trip for each, and might leave no time for the round.
+     */
+    private void askAll(EventContext event) {
+        // The timer allows for the distance of the owner that was asked last.
+        candidates.sort(Comparator.comparingInt(event.cluster().sites()::extraMillis));
+        while (!candidates.isEmpty()) {
+            askNext(event);
+        }
     }
 
     private void askNext(EventContext event) {

@@ -10,11 +10,13 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
@@ -174,6 +176,29 @@ class StrongReadTest {
 
         assertThat(nodes.gets.values()).hasExactlyElementsOfTypes(GetOutcome.Read.class);
         assertThat(nodes.held(owners.second, owners.key).values()).isEmpty();
+    }
+
+    @Test
+    void a_read_that_another_owner_hands_over_asks_all_owners_at_once() {
+        readFor(owners.second);
+        assertThat(owners.flights).map(MiniCluster.Flight::to).containsExactlyInAnyOrder(owners.second, owners.third);
+
+        owners.votes(owners.third);
+        assertThat(owners.sent(Message.CoordinatePutReply.class)).hasSize(1);
+        assertThat(owners.sent(VoteRequest.Prepare.class)).isEmpty();
+    }
+
+    @Test
+    void a_read_from_a_future_owner_asks_only_a_majority() {
+        owners.announceChange(owners.first);
+        readFor(owners.joiner);
+
+        assertThat(owners.sent(VoteRequest.Look.class)).hasSizeBetween(1, 2);
+    }
+
+    private void readFor(NodeId sender) {
+        GetCommand get = new GetCommand(owners.key, RequestOptions.DEFAULT.withTimeoutMillis(1_000));
+        nodes.deliver(sender, owners.first, new Message.CoordinatePut(1, get, PurgeFence.NONE, 0));
     }
 
     private void read() {
