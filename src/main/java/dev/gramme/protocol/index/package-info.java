@@ -39,9 +39,9 @@
  * of the value, which anti-entropy brings to all of them.
  *
  * <p>That argument needs the latest state to stay, but absent entries are purged, and an older update could then bring
- * one back. If that update is still pending, its sender will correct it later. But nobody corrects a delayed duplicate
- * of a message. So an entry's owner takes a state from before its last purge only from a message that names that purge,
- * and so was sent after it.
+ * one back. If that update is still pending, its sender will correct it later, provided that it still owns the value. A
+ * former owner therefore drops its updates. Nobody corrects a delayed duplicate of a message either. So an entry's
+ * owner takes a state from before its last purge only from a message that names that purge, and so was sent after it.
  *
  * <h2>Passes</h2>
  *

@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Views;
+import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteId;
@@ -31,11 +36,14 @@ class EntryDeliveryTest {
     private static final Key ENTRY = Key.of("#index", "entry");
 
     private final List<IndexRequest> sent = new ArrayList<>();
+    private final List<Mutation> persisted = new ArrayList<>();
     private final DeliveryQueue queue = new DeliveryQueue(new EmptyOutboxStore(), entry -> true);
     private final PendingRequests pending = new PendingRequests();
     private final EntryRequests requests = new EntryRequests(pending);
-    private final List<NodeId> owners =
-            FiveNodes.without().view().ring().owners(FiveNodes.without().partitionOf(ENTRY));
+    /** Of the entry, and of its value. */
+    private final int partition = FiveNodes.without().partitionOf(ENTRY);
+
+    private final List<NodeId> owners = FiveNodes.without().view().ring().owners(partition);
     private final NodeId self = owners.getFirst();
     private final EntryDelivery delivery = new EntryDelivery(self, null, queue, requests);
     private final Map<Long, NodeId> receivers = new HashMap<>();
@@ -81,7 +89,7 @@ class EntryDeliveryTest {
     void an_update_that_only_a_minority_has_stored_stays_pending() {
         List<Boolean> delivered = new ArrayList<>();
         DeliveryQueue.Additions additions = queue.additions();
-        additions.add(0, ENTRY, EntryState.absent(5), delivered::add);
+        additions.add(partition, ENTRY, EntryState.absent(5), delivered::add);
         additions.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
         tick(atSecond(1));
 
@@ -93,9 +101,49 @@ class EntryDeliveryTest {
         assertThat(delivered).containsExactly(false);
     }
 
+    /** The value may have changed since, and the entry's owners may have purged the removal that says so. */
+    @Test
+    void a_former_owner_of_the_value_drops_its_update_instead_of_sending_it_again() {
+        cluster = FiveNodes.without();
+        add(new EntryState(5, true, 0));
+        tick(atSecond(1));
+        for (IndexRequest request : sent) {
+            IndexReply.Answer refusal = new IndexReply.Answer(0, false, 0, PurgeFence.of(7));
+            pending.replied(receivers.get(request.id()), new IndexReply(request.id(), List.of(refusal)), atSecond(1));
+        }
+        sent.clear();
+
+        Ring before = cluster.view().ring();
+        adopt(Claim.change(
+                before,
+                before.members().values().stream()
+                        .filter(member -> !member.id().equals(self))
+                        .toList()));
+        tick(atSecond(2));
+        tick(atSecond(3));
+
+        assertThat(sent).isEmpty();
+        assertThat(persisted).containsExactly(new Mutation.DropPendingUpdate(partition, ENTRY));
+    }
+
+    @Test
+    void a_node_that_knows_no_ring_yet_keeps_its_updates() {
+        adopt(Ring.empty(cluster.view().ring().partitions(), 3));
+        add(EntryState.absent(5));
+
+        tick(atSecond(1));
+        tick(atSecond(2));
+
+        assertThat(persisted).isEmpty();
+    }
+
+    private void adopt(Ring ring) {
+        cluster = NoPurges.cluster(Views.of(ring, cluster.view().liveness()));
+    }
+
     private void add(EntryState state) {
         DeliveryQueue.Additions additions = queue.additions();
-        additions.add(0, ENTRY, state, null);
+        additions.add(partition, ENTRY, state, null);
         additions.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
     }
 
@@ -110,6 +158,12 @@ class EntryDeliveryTest {
             public void send(NodeId to, Message message) {
                 sent.add((IndexRequest) message);
                 receivers.put(sent.getLast().id(), to);
+            }
+
+            @Override
+            public WriteId persist(List<Mutation> mutations) {
+                persisted.addAll(mutations);
+                return new WriteId(2);
             }
 
             @Override
