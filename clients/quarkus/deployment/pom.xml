@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.gramme</groupId>
     <artifactId>quarkus-gramme-parent</artifactId>
-    <version>0.9.0-SNAPSHOT</version>
+    <version>0.9.0</version>
   </parent>
   <artifactId>quarkus-gramme-deployment</artifactId>
   <name>Gramme for Quarkus: deployment</name>
