@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Every dot and every version that any node has made, recorded from outside the nodes. */
 public final class VersionLedger {
+    public static final long STAND_IN_ACTOR = 0;
+
     /**
      * A version, as it was when a node first stored it.
      *
@@ -43,6 +45,11 @@ public final class VersionLedger {
             NodeId node,
             long atNanos,
             long aheadMillis) {
+        /** Whether it only stands for versions that real clients could not see. Its time is then an upper bound. */
+        public boolean isStandIn() {
+            return version.dot().actor() == STAND_IN_ACTOR;
+        }
+
         @Override
         public String toString() {
             return "w" + write + " as " + version.dot() + " (made at " + node + " at " + History.seconds(atNanos) + ")";

@@ -70,7 +70,7 @@ final class KnownVersions {
     /** Records and returns a version that stands for all those of a write that no answer has named. */
     Version recordUnseen(Write write, long time, NodeId node, long atNanos) {
         Content content = contentOf(write.number(), write.delete(), write.ttlSeconds());
-        Version version = new Version(new Dot(0, write.number() + 1L), time, content);
+        Version version = new Version(new Dot(VersionLedger.STAND_IN_ACTOR, write.number() + 1L), time, content);
         ledger.recordStored(node, key, stateOf(List.of(version)), atNanos, 0);
         return version;
     }

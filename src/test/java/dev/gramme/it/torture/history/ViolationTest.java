@@ -125,6 +125,31 @@ class ViolationTest {
     }
 
     @Test
+    void a_retry_that_beats_a_later_write_is_found() {
+        key = Key.of(Bucket.LAST_WRITE_WINS, "k");
+        List<Write.Attempt> attempts = new ArrayList<>(attempt(written()));
+        add(new Operation.Put("a", false, 0, null, attempts));
+        put("b", null);
+        attempts.addAll(attempt(written()));
+
+        assertThat(finding()).contains("a retry undid a later write");
+    }
+
+    @Test
+    void a_retry_whose_answer_names_no_version_is_not_taken_to_beat_a_later_write() {
+        key = Key.of(Bucket.LAST_WRITE_WINS, "k");
+        Operation.Put first = put("a", null);
+        Write.Attempt unanswered = new Write.Attempt(NODE, 2, true, now(), now() + 1, 0, null);
+        PutOutcome unnamed = new PutOutcome.Written(
+                Operation.UNKNOWN_DOT, 0, CausalContext.of(Operation.UNKNOWN_DOT), NODE, 2, 0, 0, 0);
+        add(new Operation.Put(
+                "delete", true, 0, first, List.of(unanswered, attempt(unnamed).getFirst())));
+        finalGet(put("b", null));
+
+        assertThat(violation()).isEmpty();
+    }
+
+    @Test
     void a_value_that_vanishes_before_its_expiry_is_found() {
         add(new Operation.Put("a", false, 10, null, attempt(written())));
         listing(1);

@@ -33,7 +33,9 @@ public final class RetriesKeepLaterWrites implements Checker {
                 List<VersionLedger.KnownVersion> versions = history.ledger().ofWrite(write.number());
                 // All other retries have made no version.
                 history.tally().judged(getClass(), Math.max(0, write.attempts().size() - Math.max(1, versions.size())));
-                versions.forEach(version -> check(version, write, history, found));
+                versions.stream()
+                        .filter(version -> !version.isStandIn())
+                        .forEach(version -> check(version, write, history, found));
             }
         }
         return found;
