@@ -14,7 +14,7 @@
 set -Eeu -o pipefail
 unset CDPATH
 
-version=0.8.0
+version=0.9.0
 released=$(cd "$1" && pwd)
 fixtures=$(cd "$(dirname "$0")" && pwd)/$version
 root=$(cd "$(dirname "$0")/../../../.." && pwd)
@@ -443,20 +443,19 @@ rm "${files[0]}"
 "${java[@]}" -cp "$classes" "${directory_listing[0]}" "$work/copy" n1 >/dev/null
 keep damaged "$work/copy" "${directory_listing[@]}"
 
-# A new cluster evicts a member. It has no sites, because a site's only owner of a key can't be evicted.
+# A new cluster evicts a member automatically, on the proposal of the first node. It has no sites, because a site's only
+# owner of a key can't be evicted.
 rm -r "$work"/n[1-4]
 sites=()
 for n in 1 2 3 4; do
   peers[n]="--members $members,n4=127.0.0.1:24814/east"
-  start $n
+  start $n --evict-after 15s
 done
 for n in 1 2 3 4; do ready $n; done
 bucket 1 strict '{"quorum":"strict"}'
 await metric gramme_partitions_lacking -eq 0 1 2 3 4
 crash 4
-await gramme cluster evict n4 --url "$(url 1)" # refused until the node counts as down
-await gramme cluster commit --yes --watch --url "$(url 1)"
-await metric gramme_members_evicted -eq 3 1 2 3
+for n in 1 2 3; do await metric gramme_ring_version -eq 2 $n; done
 stop 1
 for n in 2 3; do crash $n; done
 keep evicted "$work/n1" "${directory_listing[@]}"
@@ -469,8 +468,9 @@ holds killed "${by_chance[@]}" '^hints for n3' '^hints for n4' '^resent/late' '^
 holds killed '^counters/large .*"visits":2}'
 holds closed '^cluster ' '^queues/mail/301 ' '^noise/' '^format of n2'
 holds closed '^bucket strict .* quorum=strict' '^bucket orders .* check='
-holds evicted '^ring 2 ' '^evicted n4 '
+holds evicted '^ring 2 ' '^evicted n4 .* automatic=true'
 holds messages '^AbsenceRequest ' '^FatalError ' '^EvictionQuestion ' '^EvictionAnswer ' '^ReplicaPut 12' '^Sync 12'
+holds messages '^StoragePoll ' '^LinkProbe ' '^LinkProbeReply ' '^Ack 13' '^CoordinatePut 13'
 holds backup '^#dynamodb.articles.* value=[^ ]' '^bucket .*"quorum":"strict"'
 holds damaged '^damaged partition'
 holds encrypted '^access key .* signs='
@@ -480,6 +480,7 @@ for name in killed closed backup encrypted; do
   holds $name '^converted/.* | plain past=' '^counters/.* | resent '
 done
 unzip -qt "$out/closed.zip" marks buckets.copy
+unzip -qt "$out/evicted.zip" automatic-change
 
 rm -rf "$fixtures"
 mv "$out" "$fixtures"

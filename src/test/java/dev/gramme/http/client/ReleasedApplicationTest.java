@@ -70,6 +70,8 @@ class ReleasedApplicationTest {
                         "ProgramOfVersion06",
                         "ProgramOfVersion07");
             case V0_8 -> List.of("ProgramOfVersion06", "ProgramOfVersion07", "ProgramOfVersion08");
+            case V0_9 ->
+                List.of("ProgramOfVersion06", "ProgramOfVersion07", "ProgramOfVersion08", "ProgramOfVersion09");
         };
     }
 

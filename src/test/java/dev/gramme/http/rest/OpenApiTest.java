@@ -100,7 +100,7 @@ class OpenApiTest {
                         ".* (application/octet-stream|multipart/mixed|\\*/\\*) (is|has) .*");
             case V0_2 -> Set.of(quorum, values, "patch /v1/kv/\\{bucket}/\\{key} is called renew");
             case V0_3 -> Set.of(quorum, values);
-            case V0_4, V0_5, V0_6, V0_7, V0_8 -> Set.of();
+            case V0_4, V0_5, V0_6, V0_7, V0_8, V0_9 -> Set.of();
         };
     }
 

@@ -24,6 +24,9 @@ public final class ClientListing {
     private static final Pattern OMITTED = Pattern.compile(
             "\\b(public |synchronized |(dev[.]gramme[.]client|java[.](lang|time|util|util[.]function))[.](?=[A-Z]))");
 
+    /** The packages that the client's module does not export. They may change in any release. */
+    private static final Pattern INTERNAL = Pattern.compile("dev[.]gramme[.]client[.](json|routing|transport)[.].*");
+
     private ClientListing() {}
 
     public static void main(String[] arguments) throws Exception {
@@ -58,6 +61,7 @@ public final class ClientListing {
             return files.map(file -> root.relativize(file).toString())
                     .filter(name -> name.endsWith(".class"))
                     .map(name -> name.replace(".class", "").replace('/', '.'))
+                    .filter(INTERNAL.asMatchPredicate().negate())
                     .toList();
         }
     }

@@ -10,8 +10,10 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.controlplane.automatic.LastAttempt;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.IndexNotReadyException;
+import dev.gramme.runtime.follow.AttemptFile;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
@@ -150,6 +152,18 @@ class ReleasedDirectoryTest {
                     .isEqualTo(release.lines("evicted"))
                     .anyMatch(line -> line.startsWith("evicted n4 zone=east weight=100 "))
                     .noneMatch(line -> line.startsWith("member n4 "));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_9")
+    void the_proposer_of_an_automatic_eviction_remembers_its_attempt(Release release) {
+        try (NodeStorage storage = Listing.open(release.unpack("evicted", directory), "n1")) {
+            LastAttempt attempt = AttemptFile.load(storage).orElseThrow();
+
+            assertThat(attempt.base()).isEqualTo(1);
+            assertThat(attempt.proposal().proposer().name()).isEqualTo("n1");
+            assertThat(attempt.encode()).isEqualTo(storage.loadAutomaticChange());
         }
     }
 

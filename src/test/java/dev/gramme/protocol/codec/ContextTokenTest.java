@@ -73,6 +73,16 @@ class ContextTokenTest {
     }
 
     @Test
+    void a_released_token_of_format_4_is_decoded_and_encoded_identically() {
+        String released =
+                "BDUCESIzRFVmd4gF__________6sAgAAAAAAAGMAAAJuMQH__________gcB__________4JAPLVJjQsm_cUZ00vEyR96a66URlB";
+        CausalContext unexpired = CausalContext.of(new Dot(-2, 7)).withDot(new Dot(-2, 9));
+        ClientContext context = new ClientContext(CONTEXT.seen(), CONTEXT.time(), CONTEXT.fastest(), unexpired);
+        assertEquals(released, tokens.encode(KEY, context));
+        assertEquals(context, tokens.decode(KEY, released));
+    }
+
+    @Test
     void other_nodes_of_the_cluster_accept_a_token() {
         ContextToken other = new ContextToken(Bytes.utf8("the cluster's secret"));
         assertEquals(CONTEXT, other.decode(KEY, tokens.encode(KEY, CONTEXT)));

@@ -173,4 +173,13 @@ class MessageCodecTest {
                 .map(MessageListing::line)
                 .isSubsetOf(release.lines("messages"));
     }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_9")
+    void expired_reads_and_unsaved_buckets_are_encoded_as_a_release_did(Release release) {
+        assertThat(MessageListing.examplesOfFormat19())
+                .allMatch(message -> MessageCodec.formatOf(message) == 19)
+                .map(MessageListing::line)
+                .isSubsetOf(release.lines("messages"));
+    }
 }

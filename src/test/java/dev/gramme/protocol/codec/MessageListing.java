@@ -12,6 +12,7 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
@@ -43,6 +44,7 @@ final class MessageListing {
                 .map(MessageListing::line)
                 .forEach(System.out::println);
         examplesOfFormat18().forEach(message -> System.out.println(line(message)));
+        examplesOfFormat19().forEach(message -> System.out.println(line(message)));
     }
 
     /** {@link RandomMessages} makes no condition on a time, no outline of a read, and no ring with an eviction. */
@@ -66,6 +68,18 @@ final class MessageListing {
                 patch("{\"increment\":{\"/n\":1}}", outline),
                 new Message.Sync(
                         "c", 2, 3, 5, 0, new Gossip(1, ring.hash(), 0, 0, List.of()), snapshot, null, null, null));
+    }
+
+    /** {@link RandomMessages} makes no read with an expired part, and no answer to a ping with unsaved buckets. */
+    static List<Message> examplesOfFormat19() {
+        Action put = Change.put(Bytes.utf8("{}")).asPatch(Bytes.EMPTY);
+        PutCommand afterExpiry = new PutCommand(
+                        Key.of("b", "k"), CausalContext.of(new Dot(1, 9)), 0, put, RequestOptions.DEFAULT)
+                .withMode(new WriteMode.AfterRead(VersionSet.EMPTY, PurgeFence.NONE))
+                .withUnexpired(CausalContext.of(new Dot(1, 2)).withDot(new Dot(1, 5)));
+        return List.of(
+                new Message.CoordinatePut(7, afterExpiry, PurgeFence.NONE, 0),
+                new Message.Ack(7, new Gossip(1, 2, 3, 4, List.of()), /* hasUnsavedBuckets= */ true));
     }
 
     private static Message patch(String json, WriteMode mode) {

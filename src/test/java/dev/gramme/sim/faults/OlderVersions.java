@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OlderVersions {
     /** The newest message formats of the released versions, except for the one that this build has too. */
-    private static final List<Integer> RELEASED = Stream.of(MessageCodec.RELEASED_FORMAT, 12, 13, 14, 15, 16, 17, 18)
+    private static final List<Integer> RELEASED = Stream.of(
+                    MessageCodec.RELEASED_FORMAT, 12, 13, 14, 15, 16, 17, 18, 19)
             .filter(format -> format < MessageCodec.FORMAT)
             .toList();
 
