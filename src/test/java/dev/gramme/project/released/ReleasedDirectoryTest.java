@@ -227,9 +227,14 @@ class ReleasedDirectoryTest {
         for (String bucket : buckets) {
             KeyRange range = KeyRange.all(bucket)
                     .in(BucketProperties.defaults(bucket, Release.REPLICAS).withRecords());
-            KeyPage page = storage.store().list(partition, range, Integer.MAX_VALUE, false, NOW);
-            assertThat(page.last()).isNull();
-            page.keys().forEach(key -> listed.add(Key.of(bucket, key.name(), Release.PARTITIONS)));
+            while (true) {
+                KeyPage page = storage.store().list(partition, range, Integer.MAX_VALUE, false, NOW);
+                page.keys().forEach(key -> listed.add(Key.of(bucket, key.name(), Release.PARTITIONS)));
+                if (page.last() == null) {
+                    break;
+                }
+                range = range.behind(page.last());
+            }
         }
         return listed;
     }
