@@ -88,13 +88,11 @@ public final class NodeStorage implements AutoCloseable {
      * Applies mutations, so that readers see them when this returns, and queues them for the log. It never waits for
      * the log. It may be called from any thread, but the mutations of one partition must come one after the other.
      *
-     * <p>Readers keep seeing mutations that do not become durable, with one exception: a {@link Mutation.DropPartition}
-     * or {@link Mutation.QuarantinePartition} is undone, and so are states that follow a {@link
-     * Mutation.QuarantinePartition} in the same list. While the disk is full, the log still takes lists that consist of
-     * drops alone, as long as there is any room at all, because they free some.
+     * <p>Nothing is refused here, so the caller must first ask the {@link #store} whether it has room. On a full disk,
+     * {@code done} may have to wait until space is freed.
      *
      * @param mutations must not change any more
-     * @param done called once, on the log's thread; or in this call, if the queue is full or the log is broken
+     * @param done called once, on the log's thread; or in this call, if the log is broken
      */
     public void persist(List<Mutation> mutations, PersistCallback done) {
         LogEntry logEntry = LogEntry.of(mutations);
@@ -106,22 +104,17 @@ public final class NodeStorage implements AutoCloseable {
                     logEntry.states().stream().mapToLong(MemtableEntry::size).sum());
             logEntry = applier.hasBases(logEntry) ? logEntry : logEntry.whole();
         }
-        // From here on every outcome must go to this callback, not to done: it also confirms or undoes drops.
+        // From here on every outcome must go to this callback, not to done: it also confirms drops.
         PersistCallback callback = applier.apply(logEntry, done);
         engine.checkpointer.wake();
         if (engine.isBroken()) {
             callback.persisted(PersistCallback.Outcome.BROKEN);
-            return;
-        }
-        if (!engine.log.append(logEntry, callback)) {
-            callback.persisted(PersistCallback.Outcome.FULL);
+        } else {
+            engine.log.append(logEntry, callback);
         }
     }
 
-    /**
-     * How many bytes of mutations may wait for the log. If there are more, {@link #persist} refuses them at
-     * once.
-     */
+    /** How many bytes of mutations may wait for the log before the store stops admitting large values. */
     public long maxQueuedBytes() {
         return settings.memory().queuedBytes();
     }

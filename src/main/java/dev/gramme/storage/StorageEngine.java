@@ -193,17 +193,20 @@ final class StorageEngine {
     }
 
     /**
-     * A full disk still admits deletes, which free it. Overload (a paused log whose queue has overflowed, or full
-     * memtables) admits none, because tombstones take memory too.
+     * A full disk still admits deletes, which free it. Overload (a full queue, or full memtables) admits none, because
+     * tombstones take memory too.
      */
     private AdmittedWrites admittedWrites() {
         if (!isWritable()
-                || log.isJammed()
+                || log.isQueueFull()
                 || settings.mustRefuseWrites(bytesForCheckpoints())
                 || !space.takesDeletes()) {
             return AdmittedWrites.NONE;
         }
-        return space.takesValues() ? AdmittedWrites.ALL : AdmittedWrites.DELETES;
+        if (!space.takesValues()) {
+            return AdmittedWrites.DELETES;
+        }
+        return log.takesLargeValues() ? AdmittedWrites.ALL : AdmittedWrites.SMALL_VALUES;
     }
 
     /** The memory that a checkpoint could free. One file that can't be used must not stop the writes to all others. */

@@ -38,10 +38,9 @@
  * partition is rebuilt from its other owners. Damaged files are not deleted, but moved to {@code quarantine/}. The
  * {@code scrub} looks for damage that nobody has noticed yet.
  *
- * <p><b>Limits.</b> {@link StorageMemory} divides the heap. When the log's queue is full, a write is
- * refused at once. When four segments' worth of states wait for a checkpoint, the log pauses, so acknowledgements slow
- * down and the queue fills. Refused mutations stay visible, and the next checkpoint stores them: forgetting them could
- * make the node's next dot cover a write that it no longer has.
+ * <p><b>Limits.</b> {@link StorageMemory} divides the heap. When four segments' worth of states wait for a
+ * checkpoint, the log pauses, so acknowledgements slow down and its queue fills. The store then admits no further
+ * writes. What it has admitted is never refused: it waits for the log, or the node stops.
  *
  * <p><b>Space.</b> The {@link dev.gramme.storage.space.DiskBudget} admits values only while their flush, a rewrite of
  * the largest file and a reserve still fit. A full node therefore still starts, reads, deletes, shrinks and hands its

@@ -152,14 +152,11 @@ class CrashTest {
 
     /** The log has the older state of the first key, and another file still needs it. */
     @Test
-    void a_crash_puts_no_older_state_over_one_that_a_checkpoint_has_written() {
-        Path directory = temporary.resolve("refused");
-        FaultyDisk disk = new FaultyDisk();
-        NodeStorage storage = NodeStorage.open(settings(directory), disk);
+    void a_file_is_replayed_only_from_its_own_first_segment() {
+        Path directory = temporary.resolve("partial");
+        NodeStorage storage = NodeStorage.open(settings(directory));
         persistNow(storage, set(2, state(1, "waits")), set(1, state(1, "x".repeat(5_000))));
-        disk.free.set(0);
-        assertEquals(Outcome.FULL, persistNow(storage, set(1, state(2, "y".repeat(5_000)))));
-        disk.free.set(Long.MAX_VALUE);
+        persistNow(storage, set(1, state(2, "y".repeat(5_000))));
         assertTrue(Fixture.partialCheckpoint(storage));
         storage.crash();
         try (NodeStorage again = NodeStorage.open(settings(directory))) {

@@ -1,5 +1,6 @@
 package dev.gramme.storage;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
@@ -94,6 +95,22 @@ public final class Fixture {
                 segmentBytes,
                 s.maxQueuedMutations(),
                 s.minFreeBytes());
+    }
+
+    static StorageSettings withReserve(StorageSettings s, long minFreeBytes) {
+        return new StorageSettings(
+                s.directory(),
+                s.node(),
+                s.cluster(),
+                s.partitions(),
+                s.replicas(),
+                s.durability(),
+                s.intervalMillis(),
+                s.loops(),
+                s.memory(),
+                s.segmentBytes(),
+                s.maxQueuedMutations(),
+                minFreeBytes);
     }
 
     /** A key that lies in partition {@code number % PARTITIONS}. */
@@ -205,6 +222,20 @@ public final class Fixture {
 
     public static PersistCallback.Outcome persistNow(NodeStorage storage, Mutation... mutations) {
         return await(persist(storage, mutations));
+    }
+
+    /** Persists mutations for which the disk has no room, and returns when the log has found that out. */
+    public static CompletableFuture<PersistCallback.Outcome> persistWaiting(
+            NodeStorage storage, Mutation... mutations) {
+        CompletableFuture<PersistCallback.Outcome> outcome = persist(storage, mutations);
+        assertFalse(fsyncLog(storage));
+        assertFalse(outcome.isDone());
+        return outcome;
+    }
+
+    /** Makes the log try its waiting entries now. Returns whether they are all durable. */
+    public static boolean fsyncLog(NodeStorage storage) {
+        return storage.engine.log.fsync();
     }
 
     public static <T> T await(CompletableFuture<T> future) {

@@ -39,15 +39,11 @@ class FullAndBrokenDiskTest {
             // The last frame fits only in part, so it must be cut off again.
             disk.free.set(70_001);
             int i = 0;
-            Outcome outcome = Outcome.DURABLE;
-            while (outcome == Outcome.DURABLE && i < 1_000) {
-                VersionSet state = state(++i, "v" + i + "x".repeat(500));
-                outcome = persistNow(storage, set(i, state));
-                if (outcome == Outcome.DURABLE) {
-                    durable.put(i, state);
-                }
-            }
-            assertEquals(Outcome.FULL, outcome);
+            do {
+                i++;
+                durable.put(i, state(i, "v" + i + "x".repeat(500)));
+                Fixture.persist(storage, set(i, durable.get(i)));
+            } while (Fixture.fsyncLog(storage) && i < 1_000);
             assertFalse(storage.store().isWritable());
             assertTrue(storage.status().full());
             assertEquals(durable.get(1), read(storage, 1));
@@ -75,10 +71,9 @@ class FullAndBrokenDiskTest {
             }
             disk.free.set(10_000);
             for (int i = 61; i <= 90; i++) {
-                VersionSet state = state(i, "v" + i + "x".repeat(900));
-                if (persistNow(storage, set(i, state)) == Outcome.DURABLE) {
-                    durable.put(i, state);
-                }
+                durable.put(i, state(i, "v" + i + "x".repeat(900)));
+                Fixture.persist(storage, set(i, durable.get(i)));
+                Fixture.fsyncLog(storage);
             }
             await().until(() -> storage.status().full());
             durable.forEach((number, state) -> assertEquals(state, read(storage, number)));

@@ -232,12 +232,12 @@ class LoggedDeltasTest {
     }
 
     @Test
-    void a_vote_is_logged_whole_if_the_log_has_refused_its_base() {
+    void a_delta_follows_a_base_that_had_to_wait_for_room() {
         disk.free.set(0);
-        assertEquals(Outcome.FULL, Fixture.persistNow(storage, vote(2)));
+        Fixture.persistWaiting(storage, vote(2));
+        Fixture.persistWaiting(storage, vote(3));
         disk.free.set(Long.MAX_VALUE);
-        Awaitility.await().until(storage.store()::isWritable);
-        assertEquals(Outcome.DURABLE, Fixture.persistNow(storage, vote(3)));
+        assertThat(Fixture.fsyncLog(storage)).isTrue();
         recovers(state(3));
     }
 

@@ -33,9 +33,7 @@ import dev.gramme.protocol.hints.Hints.Hint;
 import dev.gramme.storage.checkpoint.Checkpointer;
 import dev.gramme.storage.log.PersistCallback.Outcome;
 import dev.gramme.storage.settings.Durability;
-import dev.gramme.storage.settings.StorageSettings;
 import dev.gramme.testing.generators.TestBudget;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,24 +60,25 @@ class NodeStorageTest {
         }
     }
 
-    /** Writes that the log refuses still fill the memtables, and would keep it paused for as long as they come. */
     @Test
-    void no_writes_are_taken_from_the_overflow_of_a_paused_log_until_it_resumes() {
+    void a_paused_log_admits_no_large_values_and_then_no_writes_but_refuses_none() {
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             Mutation large = set(1, state(1, "x".repeat(1 << 20)));
-            CompletableFuture<Outcome> first;
+            CompletableFuture<Outcome> last;
             synchronized (storage.engine.checkpointer) { // As if a checkpoint waited for the disk.
-                first = persist(storage, large);
-                assertTrue(storage.store().isWritable());
-                Outcome last = null;
-                while (last == null) {
-                    last = persist(storage, large).getNow(null);
+                while (storage.store().takesLargeValues()) {
+                    persist(storage, large);
                 }
-                assertEquals(Outcome.FULL, last);
-                assertFalse(storage.store().isWritable());
+                assertTrue(storage.store().isWritable());
+                while (storage.store().isWritable()) {
+                    persist(storage, large);
+                }
+                assertFalse(storage.store().takesDeletes());
+                last = persist(storage, large);
+                assertFalse(last.isDone());
             }
-            assertEquals(Outcome.DURABLE, Fixture.await(first));
-            assertTrue(storage.store().isWritable());
+            assertEquals(Outcome.DURABLE, Fixture.await(last));
+            assertTrue(storage.store().takesLargeValues());
         }
     }
 
@@ -376,27 +375,5 @@ class NodeStorageTest {
         try (NodeStorage again = NodeStorage.open(settings(directory))) {
             assertEquals(state(1, "a"), read(again, 1));
         }
-    }
-
-    @Test
-    void a_write_that_a_full_queue_refuses_is_visible_and_stored() throws Exception {
-        StorageSettings s = settings(directory);
-        StorageSettings tight = new StorageSettings(
-                directory, s.node(), "test", PARTITIONS, 3, Durability.SYNC, 20, 2, s.memory(), 64 << 10, 1, 0);
-        boolean refused = false;
-        VersionSet last = VersionSet.EMPTY;
-        try (NodeStorage storage = NodeStorage.open(tight)) {
-            for (int i = 1; i < 2_000 && !refused; i++) {
-                last = state(i, "v" + i);
-                var outcome = persist(storage, set(1, last));
-                refused = outcome.isDone() && outcome.join() == Outcome.FULL;
-            }
-            assertTrue(refused);
-            assertEquals(last, read(storage, 1));
-        }
-        try (NodeStorage storage = NodeStorage.open(tight)) {
-            assertEquals(last, read(storage, 1));
-        }
-        assertTrue(Files.exists(directory.resolve("identity")));
     }
 }

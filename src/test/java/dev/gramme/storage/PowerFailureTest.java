@@ -171,8 +171,8 @@ class PowerFailureTest {
                     settings(directory).withDurability(isSync ? Durability.SYNC : Durability.INTERVAL, 60_000);
             this.settings = random.nextBoolean() ? defaults : Fixture.segments(defaults, 4 << 20, 1 << 20);
             Fixture.createComplete(directory);
-            states.wrote("k1", Fixture.state(1, "one"), true);
-            states.wrote("k2", Fixture.state(2, "two"), true);
+            states.wrote("k1", Fixture.state(1, "one"));
+            states.wrote("k2", Fixture.state(2, "two"));
             states.fsynced();
         }
 
@@ -238,7 +238,7 @@ class PowerFailureTest {
 
         private void checkpoint() {
             if (storage.checkpoint()) {
-                states.stored();
+                states.fsynced();
             }
         }
 
@@ -279,33 +279,36 @@ class PowerFailureTest {
 
         private void promise(int partition) {
             long fence = storage.store().promisedFence(partition).value() + 1;
-            if (persistNow(storage, new Mutation.PromiseFence(partition, PurgeFence.of(fence))) == Outcome.DURABLE) {
+            if (persist(new Mutation.PromiseFence(partition, PurgeFence.of(fence)))) {
                 promisedFences[partition] = fence;
                 states.fsynced();
             }
         }
 
         private void drop(int partition) {
-            Outcome outcome = persistNow(storage, new Mutation.DropPartition(partition));
-            // A full disk undoes it.
-            if (outcome != Outcome.FULL) {
-                purgedFences[partition] = 0;
-                for (int number = partition; number < KEYS; number += PARTITIONS) {
-                    states.wrote("k" + number, VersionSet.EMPTY, outcome == Outcome.DURABLE);
-                }
+            boolean isDurable = persist(new Mutation.DropPartition(partition));
+            purgedFences[partition] = 0;
+            for (int number = partition; number < KEYS; number += PARTITIONS) {
+                states.wrote("k" + number, VersionSet.EMPTY);
             }
-            if (outcome == Outcome.DURABLE && isSync) {
+            if (isDurable && isSync) {
                 states.fsynced();
             }
         }
 
         private boolean write(String name, VersionSet state, Mutation mutation) {
-            Outcome outcome = persistNow(storage, mutation);
-            states.wrote(name, state, outcome == Outcome.DURABLE);
-            if (outcome == Outcome.DURABLE && (isSync || Mutation.mustBeFsynced(List.of(mutation)))) {
+            boolean isDurable = persist(mutation);
+            states.wrote(name, state);
+            if (isDurable && (isSync || Mutation.mustBeFsynced(List.of(mutation)))) {
                 states.fsynced();
             }
-            return outcome == Outcome.DURABLE;
+            return isDurable;
+        }
+
+        /** Returns whether the log has acknowledged the mutation. On a full disk it is left waiting. */
+        private boolean persist(Mutation mutation) {
+            var outcome = Fixture.persist(storage, mutation);
+            return disk.free.get() > 0 && Fixture.await(outcome) == Outcome.DURABLE;
         }
 
         private void compact() {

@@ -90,10 +90,7 @@ class StorageCostTest {
             for (int number = 0; number < 50 * MEGABYTE / valueBytes; number++) {
                 VersionSet state = Register.alone(node.version(node.noise(valueBytes)));
                 states.updater()
-                        .set(
-                                new Mutation.SetState(0, ModelledStorage.record(number), state),
-                                MemtableEntry.of(state),
-                                null);
+                        .set(new Mutation.SetState(0, ModelledStorage.record(number), state), MemtableEntry.of(state));
             }
             long before = heapBytes();
             AtomicInteger writes = new AtomicInteger();

@@ -12,7 +12,6 @@ import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,7 +25,6 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.log.PersistCallback.Outcome;
 import dev.gramme.storage.partition.StoredMerkleTrees;
 import dev.gramme.storage.settings.StorageSettings;
@@ -187,21 +185,6 @@ class StoredMerkleTreesTest {
             build(storage.merkleTrees(), 1);
             assertEquals(0, storage.merkleTrees().root(1));
         }
-    }
-
-    @Test
-    void a_refused_drop_restores_the_tree() {
-        FaultyDisk disk = new FaultyDisk();
-        NodeStorage storage = NodeStorage.open(settings(directory), disk);
-        persistNow(storage, set(1, state(1, "one")), set(9, state(2, "nine")));
-        build(storage.merkleTrees(), 1);
-        long root = storage.merkleTrees().root(1);
-        disk.fsyncFails = true;
-        assertEquals(Outcome.BROKEN, persistNow(storage, new Mutation.DropPartition(1)));
-        build(storage.merkleTrees(), 1);
-        assertEquals(root, storage.merkleTrees().root(1));
-        assertNotEquals(0, root);
-        storage.crash();
     }
 
     @Test

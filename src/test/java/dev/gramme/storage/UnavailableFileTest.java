@@ -239,7 +239,7 @@ class UnavailableFileTest {
     void a_log_that_can_not_create_a_segment_accepts_writes_when_it_can() {
         try (NodeStorage storage = open()) {
             disk.creating = () -> new FileSystemException("log", null, "Too many open files");
-            assertEquals(Outcome.FULL, persistNow(storage, set(1, state(4, "refused"))));
+            Fixture.persistWaiting(storage, set(1, state(4, "waits")));
             assertTrue(String.join("", storage.status().unavailableFiles()).contains("limit of open files"));
             disk.creating = () -> null;
             await().until(() -> storage.store().isWritable());

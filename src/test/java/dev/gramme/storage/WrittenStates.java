@@ -10,27 +10,20 @@ import java.util.function.Function;
 
 /** The states that a test has written, one after the other, to judge what a failure leaves of them. */
 final class WrittenStates {
-    /** @param isLogged whether the log took it. If not, a checkpoint may still have stored it */
-    private record Write(long number, VersionSet state, boolean isLogged) {}
+    private record Write(long number, VersionSet state) {}
 
     private final Map<String, List<Write>> writes = new TreeMap<>();
     private long last;
     /** The number of the last write that is certainly fsynced, and all before it. */
     private long fsynced;
 
-    void wrote(String key, VersionSet state, boolean isLogged) {
-        writes.computeIfAbsent(key, k -> new ArrayList<>()).add(new Write(++last, state, isLogged));
+    void wrote(String key, VersionSet state) {
+        writes.computeIfAbsent(key, k -> new ArrayList<>()).add(new Write(++last, state));
     }
 
-    /** Everything that the log has is fsynced. */
+    /** All writes so far are fsynced. */
     void fsynced() {
         fsynced = last;
-    }
-
-    /** Everything is fsynced, even what the log refused. */
-    void stored() {
-        fsynced();
-        writes.values().forEach(all -> all.replaceAll(write -> new Write(write.number, write.state, true)));
     }
 
     /**
@@ -46,7 +39,7 @@ final class WrittenStates {
         for (Map.Entry<String, List<Write>> key : writes.entrySet()) {
             for (Write write : key.getValue()) {
                 boolean isThere = !write.state.isEmpty() && write.state.equals(found.get(key.getKey()));
-                reached = isThere && write.isLogged ? Math.max(reached, write.number) : reached;
+                reached = isThere ? Math.max(reached, write.number) : reached;
             }
         }
         List<String> wrong = new ArrayList<>();
@@ -57,13 +50,12 @@ final class WrittenStates {
                         + reached
                         + " is there, of "
                         + key.getValue().stream()
-                                .map(write ->
-                                        write.number + (write.isLogged ? " " : " refused ") + write.state.context())
+                                .map(write -> write.number + " " + write.state.context())
                                 .toList());
             }
         }
         writes.clear();
-        found.forEach((key, state) -> wrote(key, state, true));
+        found.forEach((key, state) -> wrote(key, state));
         fsynced();
         return wrong;
     }
@@ -74,7 +66,7 @@ final class WrittenStates {
         for (Write write : writes) {
             if (write.state.equals(state)) {
                 isPossible = true;
-            } else if (write.isLogged && write.number <= reached) {
+            } else if (write.number <= reached) {
                 isPossible = false;
             }
         }

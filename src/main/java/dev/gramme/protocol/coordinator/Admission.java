@@ -13,6 +13,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.report.MetricEvent;
@@ -156,10 +157,13 @@ public final class Admission {
                 return failed(Failure.UNAVAILABLE, evicted("w", w, owner));
             }
         }
+        int valueBytes = request.action() instanceof Action.Put(Content content)
+                ? content.value().size()
+                : 0;
         // A full disk still takes deletes, or it could never be emptied.
         if (!(request.freesSpace()
                 ? context.local().takesDeletes()
-                : context.local().isWritable())) {
+                : context.local().takesValueOf(valueBytes))) {
             return failed(Failure.STORAGE_FULL, "the disk of " + self + " is full or can't keep up");
         }
         return null;

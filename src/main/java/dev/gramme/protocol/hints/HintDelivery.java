@@ -134,7 +134,7 @@ public final class HintDelivery {
     public void tick(EventContext event) {
         SortedMap<NodeId, Long> counts = context.hints().counts();
         expiry.tick(counts.keySet(), event);
-        if (counts.isEmpty()) {
+        if (counts.isEmpty() || !context.hints().takesDrops()) {
             return;
         }
         if (deliveredLast) {

@@ -60,11 +60,16 @@ public interface Hints extends HintedStates {
     boolean hasAny(int partition);
 
     /**
-     * Whether a crash may bring back a hint of the partition that was dropped or replaced, because the disk does not
-     * have that change yet or has refused it. While that is so, this node must not tell a purge of tombstones that it
-     * keeps no hint. The hint could return after the purge, and bring a deleted value back.
+     * Whether a crash may bring back a hint of the partition that was dropped, because the disk does not have the drop
+     * yet. While that is so, this node must not tell a purge of tombstones that it keeps no hint. The hint could return
+     * after the purge, and bring a deleted value back.
      */
     boolean mayReappear(int partition);
+
+    /** Whether further hints may be dropped. False while too many drops wait for the log, as on a full disk. */
+    default boolean takesDrops() {
+        return true;
+    }
 
     /**
      * Returns the approximate size of the hints for {@code owner}, with their keys. An implementation may assume that

@@ -3,6 +3,7 @@ package dev.gramme.protocol.replica;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
@@ -94,6 +95,16 @@ public final class PendingStateView {
 
     public boolean isWritable() {
         return store.isWritable();
+    }
+
+    boolean takesLargeValues() {
+        return store.takesLargeValues();
+    }
+
+    /** Whether there is room for this state now. */
+    public boolean takes(VersionSet state) {
+        return store.takesLargeValues()
+                || (store.isWritable() && StateCodec.sizeHint(state) <= ReplicaStore.SMALL_VALUE_BYTES);
     }
 
     /** Whether the disk accepts writes that free space. A full one still does, from its {@link DiskReserve}. */

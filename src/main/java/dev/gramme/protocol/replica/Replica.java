@@ -154,6 +154,11 @@ public final class Replica implements LocalReplica {
     }
 
     @Override
+    public boolean takesValueOf(int sizeBytes) {
+        return sizeBytes <= ReplicaStore.SMALL_VALUE_BYTES ? stateView.isWritable() : stateView.takesLargeValues();
+    }
+
+    @Override
     public boolean isActorProvisional() {
         return dots.isProvisional();
     }
@@ -169,7 +174,7 @@ public final class Replica implements LocalReplica {
      * @throws StoreBrokenException if the partition's store can't be read
      */
     boolean hasRoomFor(Key key, VersionSet state, ClusterState cluster) {
-        if (isWritable()) {
+        if (stateView.takes(state)) {
             return true;
         }
         if (!takesDeletes()) {

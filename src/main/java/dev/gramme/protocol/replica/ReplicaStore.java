@@ -48,7 +48,7 @@ public interface ReplicaStore {
      */
     boolean hasFile(int partition);
 
-    /** A number that changes when the partition is dropped or loses data, and when a drop is undone. */
+    /** A number that changes when the partition is dropped or loses data. */
     int generation(int partition);
 
     /**
@@ -195,8 +195,16 @@ public interface ReplicaStore {
 
     FileTransferStore fileTransfers();
 
-    /** Whether the disk accepts writes now. */
+    /** Whether there is room for writes now. Ask before a write, because the log refuses none. */
     boolean isWritable();
+
+    /** Whether there is also room for values of more than {@link #SMALL_VALUE_BYTES}. */
+    default boolean takesLargeValues() {
+        return isWritable();
+    }
+
+    /** When the log's queue is nearly full, it keeps the rest of its room for values up to this size. */
+    int SMALL_VALUE_BYTES = 16 << 10;
 
     /** Whether the disk accepts writes that free space. A full one still does, from its {@link DiskReserve}. */
     boolean takesDeletes();

@@ -263,7 +263,7 @@ public final class Acceptor {
         if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, /* hintFor= */ null))) {
             // Nothing to write, but the vote must still wait if an earlier write of this state is not durable yet.
             writeId = stateView.pendingWrite(key, /* hintFor= */ null);
-        } else if (stateView.isWritable()
+        } else if (stateView.takes(after)
                 || (stateView.takesDeletes()
                         && DiskReserve.admits(
                                 held, after, partition, self, event.cluster().view()))) {

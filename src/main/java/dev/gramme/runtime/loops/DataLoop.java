@@ -358,7 +358,6 @@ public final class DataLoop implements AutoCloseable {
         execute(
                 switch (outcome) {
                     case DURABLE -> new DataEvent.Persisted(writeId);
-                    case FULL -> new DataEvent.PersistFailed(writeId, /* full= */ true);
                     case BROKEN -> new DataEvent.PersistFailed(writeId, /* full= */ false);
                 });
     }

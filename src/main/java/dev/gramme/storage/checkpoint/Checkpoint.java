@@ -1,5 +1,6 @@
 package dev.gramme.storage.checkpoint;
 
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -41,8 +41,8 @@ import java.util.stream.IntStream;
  * is ignored, because the power may have failed before it was fsynced.
  *
  * <p>A dropped partition's file is deleted in step 2 by the first checkpoint that begins after the drop was durable.
- * After a crash before step 3, the log still has the drop, and all that was written after it. If the log has not
- * answered yet whether a drop is durable, the partition and the old segments wait for the next checkpoint.
+ * After a crash before step 3, the log still has the drop, and all that was written after it. If a drop is not
+ * durable yet, the partition and the old segments wait for the next checkpoint.
  *
  * <p>If a partition's file is unavailable for a long time, its pending changes are written to the log again, so that
  * the old segments can still be deleted.
@@ -110,11 +110,9 @@ final class Checkpoint {
      */
     boolean run(boolean all, boolean paced) {
         long nextSegment;
-        // Two things become durable only by a complete checkpoint: partitions that were rebuilt from other owners after
-        // a loss, which the disk still lists as incomplete, and changes of hints that the log refused. Noted first,
-        // because this checkpoint may miss later ones.
+        // The disk lists a rebuilt partition as incomplete until a complete checkpoint. Noted first, because this
+        // checkpoint may miss later ones.
         Map<Integer, Long> rebuilt = stores.incomplete().rebuilt();
-        SortedMap<Integer, Integer> refusedHints = stores.hints().reappearing().beforeCheckpoint();
         // Creates the next segment's file here, so that the log's thread need not. The second call does so for the
         // segment after it.
         writer.prepareSegment();
@@ -155,7 +153,6 @@ final class Checkpoint {
         writer.prepareSegment();
         if (everything && flushed == Flushed.ALL) {
             stores.incomplete().checkpointed(rebuilt);
-            stores.hints().reappearing().checkpointed(refusedHints);
         }
         return flushed == Flushed.ALL;
     }
@@ -274,9 +271,16 @@ final class Checkpoint {
         long keptBytes = context.settings().keptLogBytes() + 2 * waitingBytes;
         long firstKept = Math.min(nextSegment, CheckpointChoice.firstOfNewest(writer.written(), keptBytes));
         choice.needingOlder(partitions, firstKept)
-                .filter(partition ->
-                        flusher.repeat(partition, (mutations, done) -> log.append(LogEntry.of(mutations), done)))
+                .filter(partition -> flusher.repeat(partition, this::appendIfRoom, log::fsync))
                 .forEach(partition -> choice.written(partition, nextSegment));
+    }
+
+    private boolean appendIfRoom(List<Mutation> mutations) {
+        if (!writer.isWritable() || !log.takesLargeValues() || log.isQueueFull()) {
+            return false;
+        }
+        log.append(LogEntry.of(mutations), outcome -> {});
+        return true;
     }
 
     /** Records that a fully written file needs no segment before {@code nextSegment}. Returns {@code flushed}. */

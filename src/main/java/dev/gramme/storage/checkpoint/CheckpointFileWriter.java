@@ -50,6 +50,7 @@ final class CheckpointFileWriter {
         this.needed = needed;
         this.promisedFences = stores.states().promisedFences().fsynced();
         this.restoreFences = stores.states().restoreFences().fsynced();
+        context.checkpointed().logFsyncedBy(this::awaitLog);
         context.checkpointed().writtenBy(() -> {
             try {
                 rewrite();
@@ -108,15 +109,16 @@ final class CheckpointFileWriter {
      * can supply the rest after a power failure.
      */
     private void awaitLog() throws IOException {
-        try {
-            log.fsync();
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
+        if (log.fsync()) {
+            return;
+        }
+        if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedIOException("stopped while waiting for the log");
         }
-        if (!writer.broken().isEmpty()) {
-            throw new IOException("the log has failed, and may lack what the mark would rely on");
-        }
+        throw new IOException(
+                writer.broken().isEmpty()
+                        ? "No space left on device for the writes that wait for the log"
+                        : "the log has failed, and may lack what the checkpoint would rely on");
     }
 
     /** Omits files that are about to be removed: if the checkpoint didn't finish, they would seem to be missing. */

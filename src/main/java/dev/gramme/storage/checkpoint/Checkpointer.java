@@ -273,13 +273,12 @@ public final class Checkpointer implements Runnable {
 
     /**
      * Whether something other than the size of the memtables needs a checkpoint: a dropped partition whose file must be
-     * removed, a partition that was rebuilt after a loss but that the disk still lists as incomplete, a change of hints
-     * that the log refused, pending changes on a full disk, or many deleted values.
+     * removed, a partition that was rebuilt after a loss but that the disk still lists as incomplete, pending changes
+     * on a full disk, or many deleted values.
      */
     private boolean isAwaited() {
         return stores.states().flusher().hasDrops()
                 || stores.incomplete().awaitsCheckpoint()
-                || stores.hints().reappearing().needCheckpoint()
                 || (space.isFull() && stores.unflushedBytes() > 0)
                 || hidesMuchGarbage();
     }

@@ -330,7 +330,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     /**
      * Takes rebuilt partitions out of the file, after a checkpoint has fsynced everything that was in memory when it
      * began. Before that a crash could take some of it away again: readers, and the comparison with other owners, also
-     * see writes that the log refused or has not fsynced.
+     * see writes that the log has not fsynced.
      *
      * @param before {@link #rebuilt} when the checkpoint began
      */

@@ -1,5 +1,6 @@
 package dev.gramme.storage.file;
 
+import java.io.IOException;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ public final class CheckpointedVersions {
     private volatile @Nullable SortedMap<Integer, StateFile.FileVersion> checkpointed;
 
     private volatile Runnable writer = () -> {};
+    private volatile LogFsync logFsync = () -> {};
     private volatile boolean reusesYoungPages;
 
     /**
@@ -34,6 +36,24 @@ public final class CheckpointedVersions {
      */
     public void writtenBy(Runnable writer) {
         this.writer = writer;
+    }
+
+    /** Waits until the commit log has all that memory shows now. */
+    public interface LogFsync {
+        /** @throws IOException if the log is broken, or has no room */
+        void run() throws IOException;
+    }
+
+    public void logFsyncedBy(LogFsync logFsync) {
+        this.logFsync = logFsync;
+    }
+
+    /**
+     * Call this before a rewrite takes the place of a data file. A start can't go back to the checkpointed version
+     * then, and the new file may hold a part of a log entry that still waits for the disk.
+     */
+    public void beforeReplacement() throws IOException {
+        logFsync.run();
     }
 
     /** Writes the checkpoint file now, so that it names the last commit of each file. */

@@ -4,9 +4,7 @@ import java.util.SortedMap;
 
 /**
  * Says where the replay of the commit log begins for each data file. A checkpoint brings only some files up to date, so
- * each has its own first segment. Replaying earlier ones would need more memory than the node had used before. It could
- * also bring an older state back: if the log refused a key's last write, a checkpoint has still flushed it, and the
- * earlier segment has only the write before.
+ * each has its own first segment. Replaying earlier ones would need more memory than the node had used before.
  *
  * @param first the oldest segment that any file needs
  * @param later by file, the first segment that it needs, if that comes after {@code first}. Files are numbered by

@@ -439,6 +439,7 @@ public final class HintFile {
     }
 
     private void replace(StateFile file, HintRewrite complete) throws IOException {
+        context.checkpointed().beforeReplacement();
         StateFile.FileVersion copied = complete.finish();
         rewrite = null;
         rewriteRoom.release();

@@ -59,19 +59,19 @@ public final class HintStore implements Hints {
      */
     private final Map<NodeId, AtomicReferenceArray<HintId>> starts = new ConcurrentHashMap<>();
 
-    private final ReappearingHints reappearing;
+    private final PendingHintDrops pendingDrops;
 
     /** @param memory shared with the partitions */
     public HintStore(HintFile file, int partitions, Cells memory) {
         this.file = file;
         this.partitions = partitions;
         this.recent = new PackedMap(memory);
-        this.reappearing = new ReappearingHints(partitions);
+        this.pendingDrops = new PendingHintDrops(partitions);
         countFile();
     }
 
-    public ReappearingHints reappearing() {
-        return reappearing;
+    public PendingHintDrops pendingDrops() {
+        return pendingDrops;
     }
 
     /**
@@ -353,7 +353,12 @@ public final class HintStore implements Hints {
 
     @Override
     public boolean mayReappear(int partition) {
-        return reappearing.isPossible(partition);
+        return pendingDrops.hasAny(partition);
+    }
+
+    @Override
+    public boolean takesDrops() {
+        return pendingDrops.hasRoom();
     }
 
     @Override

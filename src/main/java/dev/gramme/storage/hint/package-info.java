@@ -7,9 +7,9 @@
  * instead, if some owner has them. The {@linkplain StoredOutbox outbox} is stored in the same file.
  *
  * <p>A purge of tombstones may begin only when no node has an older hint. For example, n4 keeps a hint while n3 is
- * down, delivers it when n3 returns, and drops it. If n4's disk is full and its log refuses the drop, a crash would
- * bring the hint back, and with it a value that may have been deleted since. So n4 still counts as having hints for
- * that partition until a checkpoint has written the drop ({@link ReappearingHints}).
+ * down, delivers it when n3 returns, and drops it. Until the log has that drop, a crash would bring the hint
+ * back, and with it a value that may have been deleted since. So n4 still counts as having hints for that partition
+ * ({@link PendingHintDrops}).
  */
 @NullMarked
 package dev.gramme.storage.hint;

@@ -1,12 +1,9 @@
 package dev.gramme.storage.log;
 
-import dev.gramme.model.encoding.Slices;
-import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.background.ThreadShutdown;
+import dev.gramme.storage.log.LogQueue.Entry;
 import dev.gramme.storage.settings.Durability;
 import dev.gramme.storage.settings.StorageSettings;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -18,44 +15,23 @@ import org.jspecify.annotations.Nullable;
  * written as one frame with one fsync, and then all callbacks are called (Helland et al. 1987, "Group Commit Timers").
  * The next group gathers during the fsync, and for the rest of the {@link CommitInterval}.
  *
- * <p>The queue holds at most {@code maxQueuedMutations}, and {@code queuedBytes}. While background work is behind
- * ({@link LogPause}), the thread pauses, so acknowledgements slow down until the queue is full.
+ * <p>The log refuses no entry, because readers see its mutations already. It writes them in order, so the disk always
+ * has a prefix of what memory shows. While background work is behind ({@link LogPause}) or the disk has no room, they
+ * wait. The queue stays bounded because the node takes no new writes while it {@linkplain #isQueueFull is full}.
  *
- * <p>Any thread may {@link #append} a log entry. Callbacks run on the log's thread, and must not wait. A delta is
- * useless if the log refused its base, so the key's next state is then logged whole ({@link RefusedBases}).
+ * <p>Any thread may {@link #append} a log entry. Callbacks run on the log's thread, and must not wait.
  */
 public final class CommitLog implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(CommitLog.class.getName());
-    private static final int MAX_GROUP_BYTES = 4 << 20;
     private static final int PROBE_MILLIS = 250;
 
-    /**
-     * Log entries up to this size may exceed the queue's limit by an eighth, so that large ones can't keep them out.
-     */
-    private static final int SMALL_BYTES = 16 << 10;
-
-    /**
-     * An encoded log entry. It does not refer to its mutations, or their values would take memory twice.
-     *
-     * @param freesSpace whether a checkpoint that carries out the mutations frees space on the disk
-     * @param bases the keys whose new states may become the base of a delta
-     */
-    private record Entry(
-            Slices encoded,
-            int mutations,
-            int bytes,
-            boolean mustBeFsynced,
-            boolean freesSpace,
-            List<Key> bases,
-            PersistCallback done) {}
-
-    /** Guards the queue and its counts, {@link #rollRequested} and {@link #closing}. */
+    /** Guards the queue, and the fields that are neither final nor volatile. */
     private final Object lock = new Object();
 
     private final LogWriter writer;
     private final FrameBuffer frame = new FrameBuffer();
     private final CommitInterval interval = new CommitInterval();
-    private final RefusedBases refusedBases = new RefusedBases();
+    private final LogQueue queue = new LogQueue();
     private final Thread thread;
     private final int maxQueuedMutations;
     /** Many small mutations may wait, but not many large ones. */
@@ -70,12 +46,6 @@ public final class CommitLog implements AutoCloseable {
             new LogPauses(System.nanoTime(), what -> LOG.log(System.Logger.Level.WARNING, what));
     private final Runnable onStatusChange;
 
-    private List<Entry> queue = new ArrayList<>();
-    private int queuedMutations;
-    private long queuedBytes;
-    /** Whether a log entry was refused since the log's thread last took a group. */
-    private volatile boolean hasOverflowed;
-
     /** Since when entries have been waiting without any of them being written; 0 if none waits. */
     private volatile long stalledSinceNanos;
 
@@ -84,6 +54,12 @@ public final class CommitLog implements AutoCloseable {
 
     private long awaitedEntries;
     private long fsyncedEntries;
+
+    /** Counts the attempts to write a group. */
+    private long attempts;
+
+    /** The number of the last attempt that found no room on the disk. */
+    private long refusedAttempt;
 
     private boolean rollRequested;
     private boolean closing;
@@ -113,63 +89,38 @@ public final class CommitLog implements AutoCloseable {
         thread.start();
     }
 
-    /**
-     * Queues mutations for one log entry. While the log is full, one that only drops partitions still goes into the
-     * space that the log leaves free, because the next checkpoint then deletes their files.
-     *
-     * @return false if the queue is full. Then {@code done} is never called
-     */
-    public boolean append(LogEntry logEntry, PersistCallback done) {
-        List<Key> bases = logEntry.bases();
-        return append(lacksBase(logEntry, bases) ? logEntry.whole() : logEntry, bases, done);
-    }
-
-    private boolean lacksBase(LogEntry logEntry, List<Key> bases) {
-        return logEntry.hasDeltas() && refusedBases.containsAny(bases);
-    }
-
-    private boolean append(LogEntry logEntry, List<Key> bases, PersistCallback done) {
-        List<Mutation> mutations = logEntry.mutations();
-        int bytes = MutationCodec.sizeHint(mutations);
-        Slices encoded = MutationCodec.encode(logEntry);
-        boolean freesSpace =
-                logEntry.states().isEmpty() && mutations.stream().allMatch(Mutation.DropPartition.class::isInstance);
+    /** Queues one log entry. If the log is closed, {@code done} hears at once that it is broken. */
+    public void append(LogEntry logEntry, PersistCallback done) {
+        Entry entry = Entry.of(logEntry, done);
         synchronized (lock) {
-            long maxBytes = bytes <= SMALL_BYTES ? maxQueuedBytes + maxQueuedBytes / 8 : maxQueuedBytes;
-            boolean fits = queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxBytes;
-            // While this entry was being encoded, a full disk may have refused the base of one of its deltas. A replay
-            // could not apply that delta, so refuse this entry too. An empty queue takes an entry of any size.
-            if (closing || (queuedMutations > 0 && !fits) || lacksBase(logEntry, bases)) {
-                refusedBases.refused(bases);
-                hasOverflowed = true;
-                return false;
+            if (!closing) {
+                // With earlier entries in the queue, the thread is busy or paused, and waking it would gain nothing.
+                if (queue.isEmpty()) {
+                    stalledSinceNanos = System.nanoTime();
+                    lock.notifyAll();
+                }
+                queue.add(entry);
+                appendedEntries++;
+                return;
             }
-            queue.add(new Entry(
-                    encoded, mutations.size(), bytes, Mutation.mustBeFsynced(mutations), freesSpace, bases, done));
-            refusedBases.queued(bases);
-            appendedEntries++;
-            queuedMutations += mutations.size();
-            queuedBytes += bytes;
-            if (stalledSinceNanos == 0) {
-                stalledSinceNanos = System.nanoTime();
-            }
-            // With earlier entries in the queue, the thread is busy or paused, and waking it would gain nothing.
-            if (queue.size() == 1) {
-                lock.notifyAll();
-            }
-            return true;
         }
+        done.persisted(PersistCallback.Outcome.BROKEN);
+    }
+
+    /** Whether no further write may be admitted. Never blocks. */
+    public boolean isQueueFull() {
+        return queue.mutations() >= maxQueuedMutations || queue.bytes() >= maxQueuedBytes + maxQueuedBytes / 8;
+    }
+
+    /** The queue's last eighth is for small values, so that large ones can't keep them out. Never blocks. */
+    public boolean takesLargeValues() {
+        return queue.bytes() < maxQueuedBytes;
     }
 
     /**
-     * Whether the log is paused and its queue has overflowed. Further writes would only fill the memtables, and keep it
-     * paused.
+     * How long the log has had entries and completed none, be it in a write, an fsync or a pause. The wait for room on
+     * the disk does not count, because that is reported as a full disk. Never blocks.
      */
-    public boolean isJammed() {
-        return hasOverflowed && pause.get() != null;
-    }
-
-    /** How long the log has had entries and completed none, be it in a write, an fsync or a pause. Never blocks. */
     public long stalledNanos() {
         long sinceNanos = stalledSinceNanos;
         return sinceNanos == 0 ? 0 : System.nanoTime() - sinceNanos;
@@ -181,15 +132,11 @@ public final class CommitLog implements AutoCloseable {
     }
 
     public long queuedBytes() {
-        synchronized (lock) {
-            return queuedBytes;
-        }
+        return queue.bytes();
     }
 
     public int queuedMutations() {
-        synchronized (lock) {
-            return queuedMutations;
-        }
+        return queue.mutations();
     }
 
     /** Wakes the log's thread after a checkpoint found the disk full or broken, so that it reports and probes this. */
@@ -217,15 +164,26 @@ public final class CommitLog implements AutoCloseable {
         return writer.segment();
     }
 
-    /** Waits until each log entry that was queued before is fsynced or refused, even if the log should pause. */
-    public void fsync() throws InterruptedException {
+    /**
+     * Waits until each log entry that was queued before is fsynced, even if the log should pause. It does not wait for
+     * room on the disk, because the caller may be the one who frees some.
+     *
+     * @return false if the disk has no room for them now, the log is broken, or the caller was interrupted
+     */
+    public boolean fsync() {
         synchronized (lock) {
             long awaited = appendedEntries;
+            long earlierAttempts = attempts;
             awaitedEntries = awaited;
             lock.notifyAll();
-            while (fsyncedEntries < awaited && thread.isAlive()) {
-                lock.wait(100);
+            try {
+                while (fsyncedEntries < awaited && refusedAttempt <= earlierAttempts && thread.isAlive()) {
+                    lock.wait(100);
+                }
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
             }
+            return fsyncedEntries >= awaited && writer.broken().isEmpty();
         }
     }
 
@@ -233,7 +191,7 @@ public final class CommitLog implements AutoCloseable {
     private void fsyncIfAwaited() {
         long written;
         synchronized (lock) {
-            written = appendedEntries - queue.size();
+            written = queue.removed();
             if (!isFsyncAwaited() || written < awaitedEntries) {
                 return;
             }
@@ -252,37 +210,44 @@ public final class CommitLog implements AutoCloseable {
         return fsyncedEntries < awaitedEntries;
     }
 
+    private boolean lacksRoom() {
+        return refusedAttempt > 0 && refusedAttempt == attempts;
+    }
+
     private void run() {
         try {
-            while (true) {
-                List<Entry> group = take();
-                if (group == null) {
-                    break;
-                }
-                long beganNanos = System.nanoTime();
-                write(group);
-                synchronized (lock) {
-                    stalledSinceNanos = queue.isEmpty() ? 0 : System.nanoTime();
-                }
-                if (sync) {
-                    LockSupport.parkNanos(
-                            beganNanos + interval.nanosAfter(group.size(), beganNanos) - System.nanoTime());
-                }
-            }
+            writeAll();
+            writer.close();
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error unexpected) {
             writer.breakDown("the log's thread failed: " + unexpected);
             LOG.log(System.Logger.Level.ERROR, "The log's thread failed", unexpected);
             onStatusChange.run();
-            failAll();
             throw unexpected;
+        } finally {
+            abandonQueue();
         }
-        writer.close();
     }
 
-    /** Waits for a group to write. Returns null when the log is closing and the queue is empty. */
-    private @Nullable List<Entry> take() throws InterruptedException {
+    /** Returns when the log is closing, and the disk has taken all entries or has no room for the next. */
+    private void writeAll() throws InterruptedException {
+        while (awaitEntries()) {
+            long beganNanos = System.nanoTime();
+            int written = writeGroup();
+            synchronized (lock) {
+                if (written == 0 && closing) {
+                    return;
+                }
+            }
+            if (sync && written > 0) {
+                LockSupport.parkNanos(beganNanos + interval.nanosAfter(written, beganNanos) - System.nanoTime());
+            }
+        }
+    }
+
+    /** Waits until a group is due. Returns false when the log is closing and the queue is empty. */
+    private boolean awaitEntries() throws InterruptedException {
         while (true) {
             fsyncIfAwaited();
             boolean roll;
@@ -291,15 +256,16 @@ public final class CommitLog implements AutoCloseable {
             synchronized (lock) {
                 waitedFor = pauseOfQueue();
                 long waitMillis = waitMillis();
-                if (!rollRequested && !closing && (queue.isEmpty() || waitedFor != null) && waitMillis >= 0) {
+                boolean isDue = !queue.isEmpty() && waitedFor == null && !lacksRoom();
+                if (!rollRequested && !closing && !isDue && waitMillis >= 0) {
                     lock.wait(waitMillis);
                 }
                 roll = rollRequested;
                 if (!roll && waitedFor == null && !queue.isEmpty() && pauseOfQueue() == null) {
-                    return takeGroup();
+                    return true;
                 }
                 if (!roll && closing && queue.isEmpty()) {
-                    return null;
+                    return false;
                 }
             }
             if (waitedFor != null) {
@@ -314,13 +280,15 @@ public final class CommitLog implements AutoCloseable {
                     lock.notifyAll();
                 }
             }
-            idle();
+            writer.probe(queue.bytes());
+            fsyncIfDue();
+            reportStatus();
         }
     }
 
     /**
      * Why the queued entries must wait; null if there are none, or if they need not. A full or broken log does not
-     * pause, so that their writers learn of the refusal at once.
+     * pause, because the node admits no further writes that a pause could slow down.
      */
     private @Nullable LogPause pauseOfQueue() {
         return queue.isEmpty() || closing || isFsyncAwaited() || !writer.isWritable() ? null : pause.get();
@@ -331,6 +299,9 @@ public final class CommitLog implements AutoCloseable {
      * it.
      */
     private long waitMillis() {
+        if (lacksRoom()) {
+            return PROBE_MILLIS;
+        }
         // Another thread has found the disk full or broken, and this one has yet to report that.
         if (writer.isWritable() != wasWritable || isFsyncAwaited()) {
             return -1;
@@ -349,27 +320,6 @@ public final class CommitLog implements AutoCloseable {
         return 0;
     }
 
-    private List<Entry> takeGroup() {
-        hasOverflowed = false;
-        List<Entry> all = queue;
-        long bytes = 0;
-        int count = 0;
-        while (count < all.size() && (count == 0 || bytes + all.get(count).bytes() <= MAX_GROUP_BYTES)) {
-            bytes += all.get(count).bytes();
-            queuedMutations -= all.get(count).mutations();
-            queuedBytes -= all.get(count).bytes();
-            count++;
-        }
-        queue = new ArrayList<>(all.subList(count, all.size()));
-        return count == all.size() ? all : all.subList(0, count);
-    }
-
-    private void idle() {
-        writer.probe();
-        fsyncIfDue();
-        reportStatus();
-    }
-
     private long millisUntilFsync() {
         return intervalMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - writer.firstUnsyncedNanos());
     }
@@ -380,50 +330,42 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    private void write(List<Entry> group) {
-        writer.probe();
-        int reported = 0;
-        try {
-            PersistCallback.Outcome outcome = commit(group, /* intoReserve= */ false);
-            boolean full = outcome == PersistCallback.Outcome.FULL;
-            if (full) {
-                refuseQueuedWith(group);
-            }
-            reportStatus();
-            for (; reported < group.size(); reported++) {
-                Entry entry = group.get(reported);
-                // On a full disk, each entry that only drops partitions gets a second try, in the reserved space.
-                report(entry, full && entry.freesSpace() ? commit(List.of(entry), /* intoReserve= */ true) : outcome);
-            }
-        } finally {
-            // Entries are left only after an unexpected failure.
-            group.subList(reported, group.size()).forEach(entry -> report(entry, PersistCallback.Outcome.BROKEN));
-        }
-    }
-
-    /**
-     * Moves all queued entries into {@code group}, which the disk had no room for, so that the caller refuses them too.
-     * They may hold deltas against the group's states. If the disk had room for these later, a replay would find them
-     * without their bases.
-     */
-    private void refuseQueuedWith(List<Entry> group) {
+    /** Returns how many entries have left the queue; 0 if the disk has no room. */
+    private int writeGroup() {
+        List<Entry> group;
+        boolean dropsPartition;
         synchronized (lock) {
-            while (!queue.isEmpty()) {
-                group.addAll(takeGroup());
-            }
-            group.forEach(entry -> refusedBases.refused(entry.bases()));
+            attempts++;
+            group = queue.firstGroup();
+            dropsPartition = queue.dropsPartition();
         }
+        LogWriter.Commit commit =
+                writer.hasRoomFor(queue.bytes(), dropsPartition) ? commit(group) : LogWriter.Commit.NO_ROOM;
+        fsyncIfDue();
+        reportStatus();
+        synchronized (lock) {
+            if (commit == LogWriter.Commit.NO_ROOM) {
+                refusedAttempt = attempts;
+                stalledSinceNanos = 0;
+                lock.notifyAll();
+                return 0;
+            }
+            queue.remove(group.size());
+            stalledSinceNanos = queue.isEmpty() ? 0 : System.nanoTime();
+        }
+        boolean isWritten = commit == LogWriter.Commit.WRITTEN;
+        for (Entry entry : group) {
+            report(entry, isWritten ? PersistCallback.Outcome.DURABLE : PersistCallback.Outcome.BROKEN);
+        }
+        return group.size();
     }
 
-    private PersistCallback.Outcome commit(List<Entry> group, boolean intoReserve) {
+    private LogWriter.Commit commit(List<Entry> group) {
         frame.begin();
         for (Entry entry : group) {
             frame.add(entry.encoded());
         }
-        boolean fsync = sync || group.stream().anyMatch(Entry::mustBeFsynced);
-        PersistCallback.Outcome outcome = writer.commit(frame, fsync, intoReserve);
-        fsyncIfDue();
-        return outcome;
+        return writer.commit(frame, sync || group.stream().anyMatch(Entry::mustBeFsynced));
     }
 
     private static void report(Entry entry, PersistCallback.Outcome outcome) {
@@ -434,14 +376,13 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    private void failAll() {
+    private void abandonQueue() {
         List<Entry> left;
         synchronized (lock) {
             closing = true;
-            left = queue;
-            queue = new ArrayList<>();
-            queuedMutations = 0;
-            queuedBytes = 0;
+            left = queue.abandon();
+            // Closing the writer has fsynced the others, unless it is broken.
+            fsyncedEntries = queue.removed();
             rollRequested = false;
             lock.notifyAll();
         }
@@ -458,7 +399,7 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Writes and fsyncs what is queued, and ends the thread. */
+    /** Writes and fsyncs what is queued, as far as the disk has room, and ends the thread. */
     @Override
     public void close() {
         synchronized (lock) {

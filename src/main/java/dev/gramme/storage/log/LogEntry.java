@@ -1,7 +1,5 @@
 package dev.gramme.storage.log;
 
-import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.file.MemtableEntry;
 import java.util.ArrayList;
@@ -41,19 +39,5 @@ public record LogEntry(List<Mutation> mutations, List<MemtableEntry> states) {
                         : each)
                 .toList();
         return new LogEntry(whole, states);
-    }
-
-    /**
-     * The keys whose new states may become the base of a delta, which only large ones can. If the log refuses this
-     * entry, their next states must be logged whole ({@link RefusedBases}).
-     */
-    List<Key> bases() {
-        List<Key> keys = new ArrayList<>(0);
-        for (int i = 0; i < mutations.size(); i++) {
-            if (mutations.get(i) instanceof Mutation.SetState set && StateDeltas.isLarge(set.state())) {
-                keys.add(set.key());
-            }
-        }
-        return keys;
     }
 }

@@ -10,8 +10,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Watches the free space on the log's disk. A log without room is <em>full</em>: it refuses writes until a probe finds
- * room again. The log's thread uses it; {@link #isFull} and {@link #setFull} may be called from any thread.
+ * Watches the free space on the log's disk. Below a minimum the log is <em>full</em>: the node admits no writes until a
+ * probe finds room again, and those that it has admitted are written only if they {@linkplain #fits fit}. The log's
+ * thread uses it; {@link #isFull} and {@link #setFull} may be called from any thread.
  */
 final class LogSpace {
     private static final int CHECK_BYTES = 512 << 10;
@@ -24,10 +25,17 @@ final class LogSpace {
      */
     private static final int PROBE_FILES = 8;
 
+    /** A large backlog must leave so many times the minimum, which is more than deletes need. */
+    private static final int ROOM_FOR_DELETES = 3;
+
+    /** At the log's pace of retries, about half a minute. */
+    static final int MAX_BLOCKED_ATTEMPTS = 120;
+
     private final Disk disk;
     private final Path directory;
     private final long minFreeBytes;
     private long checkedNanos;
+    private int blockedAttempts;
 
     /** Starts high, so that the first frame asks the disk. */
     private long bytesSinceCheck = Long.MAX_VALUE / 2;
@@ -52,6 +60,7 @@ final class LogSpace {
 
     void written(int bytes) {
         bytesSinceCheck += bytes;
+        blockedAttempts = 0;
     }
 
     /** Whether a frame may be written. Asks the disk once in a second, or after half a megabyte. */
@@ -70,6 +79,31 @@ final class LogSpace {
         return usableBytes() >= minFreeBytes;
     }
 
+    /**
+     * Whether a full log may write its backlog. A small one may take half of the minimum, and leaves the rest to the
+     * metadata files. A large one must not take the room that the ballast has freed for deletes. The drop of a
+     * partition frees space, so it may use the last byte.
+     */
+    boolean fits(long queuedBytes, boolean dropsPartition) {
+        boolean isLarge = queuedBytes > minFreeBytes;
+        long leftBytes = usableBytes() - queuedBytes;
+        if (dropsPartition) {
+            // The segment may have preallocated room, which only an attempt shows.
+            return !isLarge || leftBytes >= 0;
+        }
+        return leftBytes >= (isLarge ? ROOM_FOR_DELETES * minFreeBytes : minFreeBytes / 2);
+    }
+
+    /**
+     * Counts an attempt with a backlog that does not fit. Returns whether the node must stop, because the disk has long
+     * had room, and only the backlog keeps deletes and checkpoints from using it.
+     */
+    boolean isBlockedBy(long queuedBytes) {
+        boolean isInTheWay = queuedBytes > minFreeBytes && usableBytes() > minFreeBytes;
+        blockedAttempts = isInTheWay ? blockedAttempts + 1 : 0;
+        return blockedAttempts >= MAX_BLOCKED_ATTEMPTS;
+    }
+
     private long usableBytes() {
         try {
             return disk.usableBytes(directory);
@@ -80,14 +114,14 @@ final class LogSpace {
     }
 
     /**
-     * While the log is full, checks whether there is room again. It requires 25% more than the minimum, so that the log
-     * does not alternate between full and not full.
+     * While the log is full, checks whether there is room again. It requires room for the backlog, and 25% more than
+     * the minimum, so that the log does not alternate between full and not full.
      */
-    void probe() {
+    void probe(long queuedBytes) {
         if (!full || System.nanoTime() - fullSinceNanos < FULL_AT_LEAST_NANOS) {
             return;
         }
-        if (usableBytes() < minFreeBytes + minFreeBytes / 4) {
+        if (usableBytes() < minFreeBytes + minFreeBytes / 4 || !fits(queuedBytes, /* dropsPartition= */ false)) {
             return;
         }
         if (!canCreate(PROBE_FILES)) {

@@ -23,6 +23,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * the disk (Rebello et al. 2020, "Can Applications Recover from fsync Failures?").
  */
 public final class LogWriter {
+    /** The result of an attempt to write a frame. */
+    enum Commit {
+        WRITTEN,
+        /** Nothing of the frame is on the disk, and it must be tried again. */
+        NO_ROOM,
+        BROKEN
+    }
+
     private final Path directory;
     private final UnavailableFiles unavailableFiles;
     private final LogSpace space;
@@ -75,7 +83,7 @@ public final class LogWriter {
         return space.isFull();
     }
 
-    /** Whether the log accepts writes. From any thread. */
+    /** Whether new writes may be admitted. From any thread. */
     public boolean isWritable() {
         return !isFull() && broken.isEmpty();
     }
@@ -135,23 +143,31 @@ public final class LogWriter {
     }
 
     /**
-     * Writes the buffered mutations as one frame.
+     * Whether to try the next frame. A broken log says yes, so that the attempt reports the failure.
      *
-     * @param fsync whether to fsync it too
-     * @param intoReserve whether to write even if the log is full, into the space that it normally leaves free
-     * @return {@code DURABLE} if it was written, even without an fsync; {@code FULL} if it was refused for now;
-     *     {@code BROKEN} if the log has failed permanently
+     * @param queuedBytes of all entries that wait
+     * @param dropsPartition whether one of them lets a checkpoint delete a file
      */
-    PersistCallback.Outcome commit(FrameBuffer buffer, boolean fsync, boolean intoReserve) {
-        if (!broken.isEmpty()) {
-            return PersistCallback.Outcome.BROKEN;
-        }
+    boolean hasRoomFor(long queuedBytes, boolean dropsPartition) {
+        probe(queuedBytes);
         // Before it calls the disk full, the log gives up the files that it keeps for reuse, and looks again.
-        if (!intoReserve && !isFull() && !space.hasRoom() && !(deleteSpares() && space.hasRoomNow())) {
+        if (isWritable() && !space.hasRoom() && !(deleteSpares() && space.hasRoomNow())) {
             setFull();
         }
-        if (isFull() && !intoReserve) {
-            return PersistCallback.Outcome.FULL;
+        if (!isFull() || !broken.isEmpty() || space.fits(queuedBytes, dropsPartition)) {
+            return true;
+        }
+        if (space.isBlockedBy(queuedBytes)) {
+            breakDown("it is full, and the " + queuedBytes + " bytes of unacknowledged writes that wait for it would"
+                    + " leave no room for deletes; a restart discards them");
+        }
+        return !broken.isEmpty();
+    }
+
+    /** Writes the buffered mutations as one frame, and fsyncs it if {@code fsync} is set. */
+    Commit commit(FrameBuffer buffer, boolean fsync) {
+        if (!broken.isEmpty()) {
+            return Commit.BROKEN;
         }
         if (open.wouldOverflow(buffer)) {
             roll();
@@ -159,19 +175,19 @@ public final class LogWriter {
         // Writing the frame changes the position of the buffer, from which its size is derived.
         int frameBytes = buffer.frameBytes();
         try {
-            open.write(buffer);
+            open.write(buffer, /* preallocates= */ !isFull());
             space.written(frameBytes);
         } catch (IOException failure) {
             return writeFailed(failure);
         }
         if (!broken.isEmpty()) {
-            return PersistCallback.Outcome.BROKEN;
+            return Commit.BROKEN;
         }
         if (!hasUnsynced()) {
             firstUnsyncedNanos = System.nanoTime();
         }
         open.countFrame();
-        return !fsync || fsync() ? PersistCallback.Outcome.DURABLE : PersistCallback.Outcome.BROKEN;
+        return !fsync || fsync() ? Commit.WRITTEN : Commit.BROKEN;
     }
 
     /** Fsyncs all frames. Returns whether that succeeded. */
@@ -193,29 +209,29 @@ public final class LogWriter {
         return true;
     }
 
-    private PersistCallback.Outcome writeFailed(IOException failure) {
+    private Commit writeFailed(IOException failure) {
         // If the system refuses a new segment, nothing was written. It is tried again, as on a full disk.
         boolean refused = open.position() == 0 && StoreFailure.of(failure) == StoreFailure.UNAVAILABLE;
         if (refused) {
             unavailableFiles.report(directory, failure);
         } else if (!Disk.isFull(failure)) {
             breakDown("writing " + open.path() + " at byte " + open.position() + " failed: " + failure);
-            return PersistCallback.Outcome.BROKEN;
+            return Commit.BROKEN;
         }
         try {
             open.cutOff();
         } catch (IOException cut) {
             cut.addSuppressed(failure);
             breakDown("a partial write could not be truncated from " + open.path() + ": " + cut);
-            return PersistCallback.Outcome.BROKEN;
+            return Commit.BROKEN;
         }
         setFull();
-        return PersistCallback.Outcome.FULL;
+        return Commit.NO_ROOM;
     }
 
     /** While the log is full, checks whether there is room again. */
-    void probe() {
-        space.probe();
+    void probe(long queuedBytes) {
+        space.probe(queuedBytes);
     }
 
     /** The log, or a store, found no room on the disk. From any thread. */

@@ -120,8 +120,12 @@ final class OpenSegment {
         return file != null && position + buffer.frameBytes() > maxSegmentBytes;
     }
 
-    /** Appends a frame, and creates the file if there is none. {@link #countFrame} must follow if this succeeds. */
-    void write(FrameBuffer buffer) throws IOException {
+    /**
+     * Appends a frame, and creates the file if there is none. {@link #countFrame} must follow if this succeeds.
+     *
+     * @param preallocates whether the disk has room for zeros behind the frame
+     */
+    void write(FrameBuffer buffer, boolean preallocates) throws IOException {
         Disk.LogFile open = file;
         boolean isNew = position == 0;
         Disk.LogFile target = open == null ? create() : open;
@@ -137,7 +141,7 @@ final class OpenSegment {
         writtenBytes += (end + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES - position / BLOCK_BYTES * BLOCK_BYTES;
         loggedBytes += frameBytes;
         if (end > allocated) {
-            growTo(target, end, frameBytes);
+            growTo(target, end, preallocates && frameBytes < LARGE_FRAME_BYTES);
         }
         if (isNew) {
             // The file's name must be durable before the end marker names it, or a crash could look like a lost
@@ -165,8 +169,8 @@ final class OpenSegment {
         return created.file();
     }
 
-    private void growTo(Disk.LogFile target, long end, int frameBytes) throws IOException {
-        long ahead = frameBytes >= LARGE_FRAME_BYTES ? 0 : Math.min(AHEAD_BYTES, maxSegmentBytes - end);
+    private void growTo(Disk.LogFile target, long end, boolean preallocates) throws IOException {
+        long ahead = preallocates ? Math.min(AHEAD_BYTES, maxSegmentBytes - end) : 0;
         if (ahead > 0) {
             target.writeZeros((int) ahead, end);
             writtenBytes += ahead;

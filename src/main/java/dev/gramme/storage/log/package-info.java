@@ -14,10 +14,14 @@
  * <p><b>Frames and values.</b> The log holds values exactly as clients sent them. Each frame carries a salt that no
  * client can guess ({@link LogFormat}), so a value that looks like a frame is never replayed.
  *
- * <p><b>Failures.</b> When checkpoints, merges or rewrites fall behind, the log pauses, and writes wait in its queue
- * ({@link LogPause}). While the queue or the disk is full, it refuses them: they are not acknowledged, though readers
- * still see them. After a failed fsync nobody knows what is on the disk, so the log accepts nothing more, and the node
- * must stop.
+ * <p><b>The log never refuses what memory shows.</b> The node checks for room before it makes a write. An admitted
+ * entry is then written in its turn, or the node stops, so a crash always leaves a prefix of what readers have seen.
+ * Entries wait while checkpoints, merges or rewrites are behind ({@link LogPause}), or the disk has no room
+ * ({@link LogSpace}). For example, another program fills n1's disk just after n1 has admitted a put. The put waits, n2
+ * and n3 acknowledge it, and n1 refuses further ones. It is written as soon as n1 has released its ballast.
+ *
+ * <p><b>Failures.</b> After a failed fsync nobody knows what is on the disk, so the log writes nothing more, and the
+ * node must stop.
  */
 @NullMarked
 package dev.gramme.storage.log;

@@ -142,8 +142,8 @@ final class IncomingFile implements FileTransferStore.Incoming {
             if (states.hidesFile(partition) || !conditions().equals(decided)) {
                 throw new IOException("the partition was dropped or purged meanwhile");
             }
-            // The disk is full, or the node is overloaded or broken. The log refuses states then, and these, which
-            // bypass it, must be refused too.
+            // The disk is full, or the node is overloaded or broken. These states bypass the log, but need admission
+            // like any others.
             if (!states.isWritable()) {
                 throw new IOException("the node takes no writes now");
             }

@@ -2,7 +2,6 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.storage.log.PersistCallback;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.files.PartitionFiles;
 import java.util.Arrays;
@@ -13,7 +12,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Writes memtables to the partition files, and removes the files of partitions that were dropped, by deleting them or
@@ -26,7 +26,7 @@ import java.util.function.BiPredicate;
  *
  * <p>A drop puts a new top {@link Layer} on the memtable, which hides the file from readers. The layer is
  * <em>ready</em> if the drop was durable before the current checkpoint began. Only then may the file be removed,
- * because a drop that the log refuses is undone.
+ * because a crash undoes a drop that is not durable.
  */
 public final class MemtableFlusher {
     private final PartitionFiles files;
@@ -40,8 +40,6 @@ public final class MemtableFlusher {
 
     /** The partitions whose files the last checkpoints could not use. */
     private final Set<Integer> unavailable = ConcurrentHashMap.newKeySet();
-
-    private volatile boolean isRepeating;
 
     /** @param purgedFences by partition, as the checkpoint file has them; without those that are 0 */
     MemtableFlusher(PartitionFiles files, PartitionMemtable[] memtables, SortedMap<Integer, PurgeFence> purgedFences) {
@@ -57,7 +55,7 @@ public final class MemtableFlusher {
         });
         // A dry run with a log that takes nothing, only to load the classes. A file is often unavailable for lack of
         // file descriptors, and then the JVM could not open their jar.
-        repeat(0, (logEntry, done) -> false);
+        repeat(0, logEntry -> false, () -> false);
     }
 
     /**
@@ -70,12 +68,9 @@ public final class MemtableFlusher {
         }
     }
 
-    /**
-     * Whether emptying the memtables depends on the log, which must therefore not pause: a drop, or the output of
-     * {@link #repeat}, is waiting to become durable.
-     */
+    /** Whether a memtable can't be emptied until the log has made a drop durable, so that the log must not pause. */
     public boolean awaitsLog() {
-        return isRepeating || Arrays.stream(memtables).anyMatch(PartitionMemtable::awaitsLog);
+        return Arrays.stream(memtables).anyMatch(PartitionMemtable::awaitsLog);
     }
 
     /** Whether there are drops to carry out. */
@@ -130,7 +125,7 @@ public final class MemtableFlusher {
     /**
      * Writes the partition's memtable to its file, and fsyncs it.
      *
-     * @return false if something must wait for a later checkpoint: for the log's answer about a drop, or for the
+     * @return false if something must wait for a later checkpoint: for a drop to become durable, or for the
      *     checkpoint file to have the purged fence
      * @throws RuntimeException from MVStore, if the file can't be written. Then the memtable keeps everything
      */
@@ -202,16 +197,12 @@ public final class MemtableFlusher {
      * Appends the partition's pending changes to the log again, because its file is unavailable. Waits until that is
      * fsynced.
      *
-     * @param log queues a log entry, and returns whether it has room
+     * @param append queues a log entry; false if the log has no room
+     * @param fsync waits for the queued entries; false if they could not be written
      * @return whether the file needs none of the log's older segments any more
      */
-    public boolean repeat(int partition, BiPredicate<List<Mutation>, PersistCallback> log) {
-        isRepeating = true;
-        try {
-            return RepeatedChanges.write(partition, memtables[partition], log);
-        } finally {
-            isRepeating = false;
-        }
+    public boolean repeat(int partition, Predicate<List<Mutation>> append, BooleanSupplier fsync) {
+        return RepeatedChanges.write(partition, memtables[partition], append, fsync);
     }
 
     private void write(int partition, RecentStates.Frozen frozen) {

@@ -20,21 +20,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A drop puts a new, empty {@link Layer} on top. Readers see only the top layer, and through it the file, unless the
  * layer hides the file. Once the drop is durable, the layers below are forgotten, and the first checkpoint that begins
- * after that deletes the file. A drop that the commit log refuses (the disk is full, or the log is broken) is undone:
- * otherwise readers would miss data that a crash brings back.
+ * after that deletes the file.
  *
- * <p>The partition's data loop sets states and drops. The log's thread resolves drops. The checkpoint's thread removes
+ * <p>The partition's data loop sets states and drops. The log's thread confirms drops. The checkpoint's thread removes
  * what it has written.
  *
  * <p>A <em>quarantine</em> is a drop that keeps the data for an operator: its lower layers stay until the checkpoint
  * has written them to the file and moved that aside.
  */
 public final class PartitionMemtable {
-    /** The progress of a drop: from PENDING either to REFUSED, or to DURABLE and then READY. */
+    /** The progress of a drop. */
     private enum Stage {
-        /** The log has not answered yet. */
+        /** It waits for the log, so a crash would undo it. */
         PENDING,
-        REFUSED,
         DURABLE,
         /** It was durable before the current checkpoint began, which may carry it out. */
         READY
@@ -45,18 +43,13 @@ public final class PartitionMemtable {
         private volatile Stage stage = Stage.PENDING;
         /** Whether the checkpoint moves what is below to the quarantine, instead of deleting it. */
         private final boolean quarantines;
-        /** The purged fence that came with the drop, and goes if the drop is undone. */
-        private final PurgeFence purgedFence;
 
         /** The layer that was on top before; null once it is forgotten. */
         private @Nullable Layer below;
-        /** The states up to this sequence number belong to the same log entry. If the drop is undone, so are they. */
-        private long sameLogEntry;
 
-        private Drop(Layer below, boolean quarantines, PurgeFence purgedFence) {
+        private Drop(Layer below, boolean quarantines) {
             this.below = below;
             this.quarantines = quarantines;
-            this.purgedFence = purgedFence;
         }
     }
 
@@ -89,7 +82,6 @@ public final class PartitionMemtable {
 
     private final Cells memory;
     private volatile Layer top;
-    private volatile int undoneDrops;
     /** Of the states in all layers. */
     private volatile long bytes;
 
@@ -154,12 +146,6 @@ public final class PartitionMemtable {
         layer.states.thaw();
     }
 
-    /** Sets a state that is in the same log entry as {@code drop}, and is undone with it. */
-    synchronized void set(Drop drop, Key key, MemtableEntry entry) {
-        set(key, entry);
-        drop.sameLogEntry = top.states.byToken().sequenceNumber();
-    }
-
     synchronized void raisePurgedFence(PurgeFence purgedFence) {
         top.highestPurgedFence.accumulateAndGet(purgedFence, PurgeFence::max);
     }
@@ -188,38 +174,18 @@ public final class PartitionMemtable {
     }
 
     private Drop hide(boolean quarantines, PurgeFence purgedFence) {
-        Drop drop = new Drop(top, quarantines, purgedFence);
+        Drop drop = new Drop(top, quarantines);
         top = newLayer(drop, purgedFence);
         return drop;
     }
 
-    /** The log has answered whether {@code drop} is durable. If not, it is undone. */
-    synchronized void resolve(Drop drop, boolean durable) {
-        drop.stage = durable ? Stage.DURABLE : Stage.REFUSED;
-        if (durable && !drop.quarantines) {
+    /** The log has made {@code drop} durable. */
+    synchronized void confirm(Drop drop) {
+        drop.stage = Stage.DURABLE;
+        if (!drop.quarantines) {
             forgetBelow(drop);
+            countBytes();
         }
-        // Removes refused drops from the top, and moves the writes of later log entries into the layer below. A refused
-        // drop under another drop stays until that one is undone too. The last test is only for the null checker: a
-        // refused drop never forgets its lower layer.
-        while (top.drop != null && top.drop.stage == Stage.REFUSED && top.drop.below != null) {
-            Layer refused = top;
-            Layer below = top.drop.below;
-            for (PackedMap.Entry entry : refused.states.byToken().entries(PackedMap.WHOLE)) {
-                if (entry.sequenceNumber() > top.drop.sameLogEntry) {
-                    below.states.put(entry.key(), new MemtableEntry(entry.value()));
-                }
-            }
-            if (refused.purgedFence().isNewerThan(top.drop.purgedFence)) {
-                // A purge came after the refused drop. Its removals have just moved down, so its fence must too.
-                below.highestPurgedFence.accumulateAndGet(refused.purgedFence(), PurgeFence::max);
-            }
-            undoneDrops++;
-            top = below;
-            // Only after the top has changed: until then, readers find the moved states only in this layer.
-            refused.states.clear();
-        }
-        countBytes();
     }
 
     private void forgetBelow(Drop drop) {
@@ -242,11 +208,6 @@ public final class PartitionMemtable {
         return found;
     }
 
-    /** How many drops were undone, and so showed data to readers again. */
-    int undoneDrops() {
-        return undoneDrops;
-    }
-
     /** A checkpoint is about to begin with a new log segment. It may carry out a drop that is durable by now. */
     synchronized void beginCheckpoint() {
         Drop drop = top.drop;
@@ -255,7 +216,7 @@ public final class PartitionMemtable {
         }
     }
 
-    /** Whether the log still has to answer whether a drop is durable. */
+    /** Whether a drop is not durable yet. */
     boolean awaitsLog() {
         Drop drop = top.drop;
         return drop != null && drop.stage == Stage.PENDING;

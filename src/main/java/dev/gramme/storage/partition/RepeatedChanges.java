@@ -7,14 +7,13 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
-import dev.gramme.storage.log.PersistCallback;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Appends a partition's memtable to the commit log again. A segment of the log can be deleted only when the files have
@@ -36,11 +35,11 @@ final class RepeatedChanges {
     /**
      * Writes the changes, and waits until the log has fsynced them.
      *
-     * @param log queues a log entry, and returns whether it has room
      * @return whether the log has all changes again. Always false if the partition was dropped and its file is not
-     *     removed yet, because the drop may be undone
+     *     removed yet, because only the older segments have the drop
      */
-    static boolean write(int partition, PartitionMemtable memtable, BiPredicate<List<Mutation>, PersistCallback> log) {
+    static boolean write(
+            int partition, PartitionMemtable memtable, Predicate<List<Mutation>> append, BooleanSupplier fsync) {
         Layer layer = memtable.top();
         if (layer.hidesFile()) {
             return false;
@@ -49,14 +48,13 @@ final class RepeatedChanges {
                 layer.states().byToken().entries(/* maxBytes= */ 0).iterator();
         boolean isDurable;
         do {
-            CompletableFuture<PersistCallback.Outcome> answer = new CompletableFuture<>();
             boolean isQueued;
             synchronized (memtable) {
                 // Another top layer means that the partition was dropped meanwhile. These states would follow the drop
                 // in the log, and a replay would bring them back.
-                isQueued = memtable.top() == layer && log.test(nextLogEntry(partition, layer, keys), answer::complete);
+                isQueued = memtable.top() == layer && append.test(nextLogEntry(partition, layer, keys));
             }
-            isDurable = isQueued && answer.join() == PersistCallback.Outcome.DURABLE;
+            isDurable = isQueued && fsync.getAsBoolean();
         } while (isDurable && keys.hasNext());
         return isDurable;
     }

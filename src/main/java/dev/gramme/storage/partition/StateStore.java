@@ -79,7 +79,7 @@ public final class StateStore implements ReplicaStore {
                 partition -> new PartitionMemtable(
                         memory, checkpointFile.purgedFences().getOrDefault(partition, PurgeFence.NONE)));
         this.reader = new LayeredReader(files, memtables);
-        this.caches = new LoopCaches(settings, files.known(), memtables);
+        this.caches = new LoopCaches(settings, files.known());
         this.promisedFences = new PromisedFences(memtables.length, checkpointFile.promisedFences());
         this.restoreFences = new PromisedFences(memtables.length, checkpointFile.restoreFences());
         this.trees = new StoredMerkleTrees(this, files, memtables, settings.loops());
@@ -167,14 +167,9 @@ public final class StateStore implements ReplicaStore {
             return true;
         }
         Layer top = memtables[partition].top();
-        // The partition was dropped. Another thread may undo that at any moment, which empties the cache and makes the
-        // read need the file.
-        if (top.hidesFile()) {
-            return false;
-        }
         byte[] rowKey = StateKeys.of(key);
         MemtableEntry newest = top.states().get(rowKey, PackedMap.WHOLE);
-        if (newest == null && files.isSurelyAbsent(partition, rowKey)) {
+        if (newest == null && (top.hidesFile() || files.isSurelyAbsent(partition, rowKey))) {
             // A removal entry, which caches the key's absence.
             newest = MemtableEntry.of(null);
         }
@@ -188,7 +183,7 @@ public final class StateStore implements ReplicaStore {
 
     @Override
     public int generation(int partition) {
-        return files.known().losses(partition) + memtables[partition].undoneDrops() + updater.drops(partition);
+        return files.known().losses(partition) + updater.drops(partition);
     }
 
     @Override
@@ -400,6 +395,12 @@ public final class StateStore implements ReplicaStore {
 
     @Override
     public boolean isWritable() {
+        AdmittedWrites now = admitted.get();
+        return now == AdmittedWrites.ALL || now == AdmittedWrites.SMALL_VALUES;
+    }
+
+    @Override
+    public boolean takesLargeValues() {
         return admitted.get() == AdmittedWrites.ALL;
     }
 

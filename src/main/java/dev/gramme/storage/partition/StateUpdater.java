@@ -17,7 +17,6 @@ import dev.gramme.storage.sstable.StateHeader;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The write side of the {@link StateStore}: sets and purges keys, and drops whole partitions. Each change goes to the
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * caller also appends it to the commit log.
  *
  * <p>The changes of one partition must come one after the other, from its data loop or from the replay of the log. Only
- * {@link #resolve} is also called by the log's thread.
+ * {@link #confirm} is also called by the log's thread.
  */
 public final class StateUpdater {
     private static final System.Logger LOG = System.getLogger(StateStore.class.getName());
@@ -70,19 +69,13 @@ public final class StateUpdater {
      * Replaces the key's state. Readers see it when this returns.
      *
      * @param entry the encoded form of that state
-     * @param drop an earlier {@link #quarantine} in the same atomic write to the log, if there is one. If that is
-     *     undone, so is this change
      */
-    public void set(Mutation.SetState set, MemtableEntry entry, @Nullable Drop drop) {
+    public void set(Mutation.SetState set, MemtableEntry entry) {
         int partition = set.partition();
         Key key = set.key();
         // The tree first: it reads the digest of the state that is being replaced.
         trees.beforeChange(partition, key, entry.digest());
-        if (drop == null) {
-            setInMemtable(partition, key, entry);
-        } else {
-            memtables[partition].set(drop, key, entry);
-        }
+        setInMemtable(partition, key, entry);
         caches.of(partition).put(partition, key, set.state(), entry);
     }
 
@@ -150,14 +143,14 @@ public final class StateUpdater {
         }
     }
 
-    /** Hides everything in the partition from readers, to be deleted. {@link #resolve} must follow. */
+    /** Hides everything in the partition from readers, to be deleted. {@link #confirm} must follow. */
     public Drop drop(int partition) {
         return dropped(partition, memtables[partition].drop());
     }
 
     /**
      * Hides everything in the partition from readers, to be moved aside for an operator to inspect, and raises its
-     * purged fence to {@code purgedFence}. {@link #resolve} must follow.
+     * purged fence to {@code purgedFence}. {@link #confirm} must follow.
      */
     public Drop quarantine(int partition, PurgeFence purgedFence) {
         return dropped(partition, memtables[partition].quarantine(purgedFence));
@@ -170,8 +163,8 @@ public final class StateUpdater {
         return drop;
     }
 
-    /** The log has answered whether {@code drop} is durable. If not, it is undone. */
-    public void resolve(int partition, Drop drop, boolean durable) {
-        memtables[partition].resolve(drop, durable);
+    /** The log has made {@code drop} durable. */
+    public void confirm(int partition, Drop drop) {
+        memtables[partition].confirm(drop);
     }
 }

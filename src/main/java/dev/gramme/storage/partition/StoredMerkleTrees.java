@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A tree is loaded when it is first needed. From then on it follows each write, by the digests before and after.
  * Checkpoints change nothing that readers see, and so no tree. A tree is thrown away when the partition's file loses
- * states, when dropping the partition is undone because the commit log refused it, or when other trees need its room:
- * at most {@link #MAX_LOADED} are loaded, of 35 KB each, so 18 MB.
+ * states, or when other trees need its room: at most {@link #MAX_LOADED} are loaded, of 35 KB each, so 18 MB.
  *
  * <p>Only a partition's data loop uses its tree; that is loop {@code partition % loops}.
  *
@@ -44,9 +43,8 @@ public final class StoredMerkleTrees implements MerkleTrees {
     /**
      * @param losses of the partition's file when the tree was loaded. If there are more by now, the tree covers states
      *     that are gone
-     * @param undoneDrops of the partition at that time, for the same reason
      */
-    private record Loaded(MerkleTree tree, int losses, int undoneDrops) {}
+    private record Loaded(MerkleTree tree, int losses) {}
 
     private final StateStore states;
     private final PartitionFiles files;
@@ -74,9 +72,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
     @Override
     public boolean isReady(int partition) {
         Loaded held = loaded[partition];
-        return held != null
-                && held.losses == files.known().losses(partition)
-                && held.undoneDrops == memtables[partition].undoneDrops();
+        return held != null && held.losses == files.known().losses(partition);
     }
 
     @Override
@@ -85,7 +81,6 @@ public final class StoredMerkleTrees implements MerkleTrees {
             return;
         }
         int losses = files.known().losses(partition);
-        int undoneDrops = memtables[partition].undoneDrops();
         Layer top = memtables[partition].top();
         MerkleTree tree;
         int revision;
@@ -97,7 +92,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
         // If the file has vanished or the top layer was replaced meanwhile, the tree stays unloaded: see isReady().
         if (tree != null && top == memtables[partition].top()) {
             makeRoom(partition);
-            loaded[partition] = new Loaded(keep(tree), losses, undoneDrops);
+            loaded[partition] = new Loaded(keep(tree), losses);
         }
     }
 

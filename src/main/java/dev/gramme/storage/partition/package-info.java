@@ -22,9 +22,8 @@
  *
  * <p><b>Dropping a partition.</b> One mutation hides everything at once. For example, n1 has handed partition 7 over to
  * n4, and drops it. An empty layer goes on top of the {@link PartitionMemtable}, and hides the older states and the
- * file from readers. If the log refuses the drop, n1 removes that layer and the data is visible again, because a crash
- * would bring it back too. Otherwise the first checkpoint that begins after the drop was durable deletes the file. A
- * drop of outdated data moves the file to the quarantine instead.
+ * file from readers. A crash before the log has the drop would bring them back, so only the first checkpoint that
+ * begins after the drop was durable deletes the file. A drop of outdated data moves the file to the quarantine instead.
  *
  * <p><b>Purging tombstones.</b> One mutation removes the named keys, unless they have changed, and raises the
  * partition's purged fence. No file forgets a key before the checkpoint file has that fence.

@@ -9,9 +9,9 @@ package dev.gramme.storage.settings;
  *     their blocks, but rely on the operating system's: a large cache in the heap lengthens the collector's
  *     pauses
  * @param unflushedBytes of states that are only in memory and in the commit log, until a checkpoint writes them to the
- *     files. If there are more, writes are refused. (The log's queue alone can't bound them, because states that the
- *     log refused stay in memory too)
- * @param queuedBytes of mutations that wait for the log. If there are more, writes are refused at once
+ *     files. If there are more, writes are refused.
+ * @param queuedBytes of mutations that wait for the log. If there are more, large values are refused, and from an
+ *     eighth more on, all writes
  */
 public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflushedBytes, long queuedBytes) {
     private static final long MEGABYTE = 1 << 20;

@@ -20,7 +20,7 @@ import java.nio.file.Path;
  *     == i}
  * @param segmentBytes the size of a log segment. A few segments' worth of states wait in memory, and in the log, before
  *     a checkpoint writes them
- * @param maxQueuedMutations that wait for the log. If there are more, writes are refused at once
+ * @param maxQueuedMutations that wait for the log. If there are more, writes are refused
  * @param minFreeBytes the reserve that clients' values can't use: see {@link dev.gramme.storage.space.DiskBudget}. With
  *     0 there is no budget, and writes go on until the disk refuses one
  */
@@ -117,7 +117,7 @@ public record StorageSettings(
         return waitingBytes > segmentBytes / 8;
     }
 
-    /** The log leaves this much of the disk free, for drops of partitions and for the metadata files. */
+    /** With less free space the log is full. The rest is for admitted writes, drops and the metadata files. */
     public long logFloorBytes() {
         return minFreeBytes / 32;
     }

@@ -88,7 +88,7 @@ public final class SpaceMonitor {
     }
 
     public boolean takesDeletes() {
-        // Not isFull(), which includes a full log: that refuses writes by itself.
+        // Not isFull(), which includes a full log: that admits no writes at all.
         return !isFull || budget.takesDeletes();
     }
 

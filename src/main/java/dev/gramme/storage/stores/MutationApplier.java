@@ -7,7 +7,6 @@ import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.hint.HintStore;
-import dev.gramme.storage.hint.ReappearingHints;
 import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.log.LogEntry;
 import dev.gramme.storage.log.PersistCallback;
@@ -21,8 +20,8 @@ import java.util.Set;
 
 /**
  * Applies mutations in memory, to the partitions' states and the hints, so that readers see them before they are
- * durable. The caller also appends them as one log entry, which the log may refuse, for example on a full disk. After
- * a crash, the mutations in the log are applied here again. Pending updates are stored among the hints.
+ * durable. The caller also appends them as one log entry. After a crash, the mutations in the log are applied here
+ * again. Pending updates are stored among the hints.
  */
 public final class MutationApplier {
     private final StateStore states;
@@ -36,35 +35,27 @@ public final class MutationApplier {
     }
 
     /**
-     * Applies the mutations of one log entry. Readers see them when this returns, and keep seeing them if the log
-     * refuses the entry, with one exception: dropping or quarantining a partition is undone, and so are the states
-     * that follow a quarantine in the same entry.
+     * Applies the mutations of one log entry. Readers see them when this returns.
      *
      * @return the callback to use for this entry, which calls {@code done} in the end
      */
     public PersistCallback apply(LogEntry logEntry, PersistCallback done) {
         List<Mutation> mutations = logEntry.mutations();
         // The comparison only saves the search for the usual entry, which has nothing but states.
-        boolean hasHints = logEntry.states().size() < mutations.size()
-                && mutations.stream().anyMatch(ReappearingHints::isOfHint);
-        PersistCallback callback = hasHints ? hints.reappearing().follow(mutations, done) : done;
+        PersistCallback callback = logEntry.states().size() < mutations.size() ? countHintDrops(mutations, done) : done;
         Iterator<MemtableEntry> encoded = logEntry.states().iterator();
-        // The states that follow a quarantine in this entry are tied to it, so that they are undone with it.
-        PartitionMemtable.Drop quarantined = null;
         for (int i = 0; i < mutations.size(); i++) {
             Mutation mutation = mutations.get(i);
             switch (mutation) {
-                case Mutation.SetState set -> updater.set(set, encoded.next(), quarantined);
+                case Mutation.SetState set -> updater.set(set, encoded.next());
                 case Mutation.SetHint hint -> hints.set(hint.partition(), hint.key(), hint.owner(), hint.state());
                 case Mutation.DropHint drop -> hints.drop(drop.partition(), drop.key(), drop.owner());
                 case Mutation.SetPendingUpdate update -> new StoredOutbox(hints).set(update);
                 case Mutation.DropPendingUpdate update -> new StoredOutbox(hints).drop(update);
                 case Mutation.DropPartition drop ->
-                    callback = resolving(drop.partition(), updater.drop(drop.partition()), callback);
-                case Mutation.QuarantinePartition quarantine -> {
-                    quarantined = updater.quarantine(quarantine.partition(), quarantine.purgedFence());
-                    callback = resolving(quarantine.partition(), quarantined, callback);
-                }
+                    callback = confirming(drop.partition(), updater.drop(drop.partition()), callback);
+                case Mutation.QuarantinePartition(int partition, PurgeFence fence) ->
+                    callback = confirming(partition, updater.quarantine(partition, fence), callback);
                 case Mutation.PromiseFence promise -> callback = promise(promise, callback);
                 // It changes nothing. Its writer only waits for the callback, which comes after those of all earlier
                 // entries.
@@ -73,6 +64,14 @@ public final class MutationApplier {
             }
         }
         return callback;
+    }
+
+    private PersistCallback countHintDrops(List<Mutation> mutations, PersistCallback done) {
+        int[] partitions = mutations.stream()
+                .filter(Mutation.DropHint.class::isInstance)
+                .mapToInt(Mutation::partition)
+                .toArray();
+        return partitions.length == 0 ? done : hints.pendingDrops().add(partitions, done);
     }
 
     /**
@@ -134,10 +133,12 @@ public final class MutationApplier {
         };
     }
 
-    /** Returns a callback that confirms the drop, or undoes it if the log refused it, and then calls {@code done}. */
-    private PersistCallback resolving(int partition, PartitionMemtable.Drop drop, PersistCallback done) {
+    /** Returns a callback that confirms the drop once it is durable, and then calls {@code done}. */
+    private PersistCallback confirming(int partition, PartitionMemtable.Drop drop, PersistCallback done) {
         return outcome -> {
-            updater.resolve(partition, drop, outcome == PersistCallback.Outcome.DURABLE);
+            if (outcome == PersistCallback.Outcome.DURABLE) {
+                updater.confirm(partition, drop);
+            }
             done.persisted(outcome);
         };
     }

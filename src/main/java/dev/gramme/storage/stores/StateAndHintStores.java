@@ -34,7 +34,7 @@ public record StateAndHintStores(
      * @param onDamagedPartition receives a sentence about each damaged partition file
      * @param onDamagedHints receives a sentence if the hint file is damaged
      * @param admitted tells which writes the disk and the memory have room for now. Data loops ask before they write,
-     *     because a write that the log refuses later still stays in memory
+     *     because the log refuses nothing
      */
     public static StateAndHintStores open(
             StorageContext context,

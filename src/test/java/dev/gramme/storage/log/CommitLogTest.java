@@ -4,19 +4,12 @@ import static dev.gramme.storage.Fixture.set;
 import static dev.gramme.storage.Fixture.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.model.version.Ballot;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.model.version.Register;
-import dev.gramme.model.version.Version;
-import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMarker;
 import dev.gramme.storage.directory.LogSalt;
-import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.UnavailableFiles;
 import dev.gramme.storage.settings.Durability;
 import dev.gramme.storage.settings.StorageMemory;
@@ -24,15 +17,12 @@ import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,13 +96,13 @@ class CommitLogTest {
     }
 
     @Test
-    void the_queue_is_bounded_by_bytes_but_takes_one_mutation_of_any_size() throws IOException {
-        CommitLog queue = open(withQueue(1_000));
-        assertThat(queue.append(LogEntry.of(List.of(mutation(1, 2_000))), outcome -> {}))
-                .isTrue();
-        assertThat(queue.append(LogEntry.of(List.of(mutation(2, 10))), outcome -> {}))
-                .isFalse();
-        assertThat(queue.queuedMutations()).isEqualTo(1);
+    void the_queue_is_full_at_its_limit_of_mutations() throws IOException {
+        CommitLog queue = open(settings);
+        for (int i = 0; i < settings.maxQueuedMutations(); i++) {
+            assertThat(queue.isQueueFull()).isFalse();
+            append(queue, mutation(1, 10));
+        }
+        assertThat(queue.isQueueFull()).isTrue();
     }
 
     @Test
@@ -145,11 +135,11 @@ class CommitLogTest {
     @Test
     void large_mutations_leave_room_for_small_ones() throws IOException {
         CommitLog queue = open(withQueue(1_000_000));
-        queue.append(LogEntry.of(List.of(mutation(1, 1_000_000))), outcome -> {});
-        assertThat(queue.append(LogEntry.of(List.of(mutation(2, 20_000))), outcome -> {}))
-                .isFalse();
-        assertThat(queue.append(LogEntry.of(List.of(mutation(3, 2_000))), outcome -> {}))
-                .isTrue();
+        append(queue, mutation(1, 1_000_000));
+        assertThat(queue.takesLargeValues()).isFalse();
+        assertThat(queue.isQueueFull()).isFalse();
+        append(queue, mutation(2, 125_000));
+        assertThat(queue.isQueueFull()).isTrue();
     }
 
     @Test
@@ -159,8 +149,7 @@ class CommitLogTest {
             queued.add(mutation(number, (number % 3) * 5_000));
         }
         try (CommitLog queue = open(settings)) {
-            queued.forEach(each -> assertThat(queue.append(LogEntry.of(List.of(each)), outcome -> {}))
-                    .isTrue());
+            queued.forEach(each -> append(queue, each));
             queue.start();
         }
         List<Mutation> found = new ArrayList<>();
@@ -214,40 +203,24 @@ class CommitLogTest {
     }
 
     @Test
-    void a_state_is_logged_whole_if_the_full_queue_has_refused_the_base_of_its_delta() throws IOException {
-        Version large = state(1, Fixture.noise(1, 20_000)).siblings().getFirst();
-        VersionSet base = Register.proposed(new Ballot(1, 7, 1), large, Bytes.EMPTY, null, Bytes.EMPTY);
-        VersionSet next = Register.promising(base, new Ballot(2, 7, 0));
-        try (CommitLog log = open(withQueue(1_000))) {
-            CompletableFuture<PersistCallback.Outcome> first = append(log, mutation(1, 10));
-            assertThat(log.append(LogEntry.of(List.of(set(2, base))), outcome -> {}))
-                    .isFalse();
+    void entries_without_room_wait_and_are_then_written_once_and_in_order() throws IOException {
+        List<Mutation> queued = List.of(mutation(1, 4 << 20), mutation(2, 10));
+        try (CommitLog log = open(withQueue(16 << 20))) {
+            disk.full = true;
+            CompletableFuture<PersistCallback.Outcome> first = append(log, queued.getFirst());
+            append(log, queued.getLast());
             log.start();
-            Fixture.await(first);
 
-            append(log, new Mutation.SetState(2, Fixture.key(2), next, StateDeltas.between(base, next)));
+            assertThat(log.fsync()).isFalse();
+            assertThat(first).isNotDone();
+            assertThat(log.stalledNanos()).as("a full disk is not a slow one").isZero();
+            disk.full = false;
+            assertThat(Fixture.await(first)).isEqualTo(PersistCallback.Outcome.DURABLE);
         }
 
         List<Mutation> found = new ArrayList<>();
         recover(found);
-        assertThat(found).containsExactly(mutation(1, 10), set(2, next));
-    }
-
-    /** They may hold deltas against the states of the refused group. */
-    @Test
-    void entries_that_wait_behind_a_group_without_room_are_refused_with_it() throws IOException {
-        try (CommitLog log = open(withQueue(16 << 20))) {
-            disk.full = true;
-            CompletableFuture<Integer> stillQueued = new CompletableFuture<>();
-            log.append(
-                    LogEntry.of(List.of(mutation(1, 4 << 20))), outcome -> stillQueued.complete(log.queuedMutations()));
-            CompletableFuture<PersistCallback.Outcome> behind = append(log, mutation(2, 10));
-
-            log.start();
-
-            assertThat(Fixture.await(stillQueued)).isZero();
-            assertThat(Fixture.await(behind)).isEqualTo(PersistCallback.Outcome.FULL);
-        }
+        assertThat(found).isEqualTo(queued);
     }
 
     @Test
@@ -256,8 +229,7 @@ class CommitLogTest {
         log.start();
         log.close();
 
-        assertThat(log.append(LogEntry.of(List.of(mutation(1, 10))), outcome -> {}))
-                .isFalse();
+        assertThat(append(log, mutation(1, 10))).isCompletedWithValue(PersistCallback.Outcome.BROKEN);
     }
 
     @Test
@@ -283,8 +255,7 @@ class CommitLogTest {
             log.start();
 
             assertThat(Fixture.await(queued)).isEqualTo(PersistCallback.Outcome.BROKEN);
-            assertThat(log.append(LogEntry.of(List.of(mutation(2, 10))), outcome -> {}))
-                    .isFalse();
+            assertThat(append(log, mutation(2, 10))).isCompletedWithValue(PersistCallback.Outcome.BROKEN);
         }
     }
 
@@ -304,48 +275,9 @@ class CommitLogTest {
                 .containsExactly(1L, 2L);
     }
 
-    @Test
-    void a_delta_is_not_logged_if_the_disk_refuses_its_base_while_it_is_being_encoded() throws IOException {
-        Version large = state(1, Fixture.noise(1, 20_000)).siblings().getFirst();
-        VersionSet base = Register.proposed(new Ballot(1, 7, 1), large, Bytes.EMPTY, null, Bytes.EMPTY);
-        VersionSet next = Register.promising(base, new Ballot(2, 7, 0));
-        LogEntry delta =
-                LogEntry.of(List.of(new Mutation.SetState(2, Fixture.key(2), next, StateDeltas.between(base, next))));
-        try (CommitLog log = open(settings)) {
-            CompletableFuture<PersistCallback.Outcome> ofBase = append(log, set(2, base));
-            // Only the encoder iterates over the states.
-            List<MemtableEntry> states = new ArrayList<>(delta.states()) {
-                @Override
-                public Iterator<MemtableEntry> iterator() {
-                    disk.full = true;
-                    log.start();
-                    assertThat(Fixture.await(ofBase)).isEqualTo(PersistCallback.Outcome.FULL);
-                    disk.full = false;
-                    awaitRoom(log);
-                    return super.iterator();
-                }
-            };
-
-            if (!log.append(new LogEntry(delta.mutations(), states), outcome -> {})) {
-                log.append(delta, outcome -> {});
-            }
-        }
-
-        List<Mutation> found = new ArrayList<>();
-        recover(found);
-        assertThat(found).endsWith(set(2, next));
-    }
-
-    private static void awaitRoom(CommitLog log) {
-        Awaitility.await()
-                .pollInterval(Duration.ofMillis(5))
-                .until(() -> Fixture.await(append(log, mutation(1, 10))) == PersistCallback.Outcome.DURABLE);
-    }
-
     private static CompletableFuture<PersistCallback.Outcome> append(CommitLog log, Mutation mutation) {
         CompletableFuture<PersistCallback.Outcome> outcome = new CompletableFuture<>();
-        assertThat(log.append(LogEntry.of(List.of(mutation)), outcome::complete))
-                .isTrue();
+        log.append(LogEntry.of(List.of(mutation)), outcome::complete);
         return outcome;
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 final class CountingDisk implements Disk {
     int created;
     int fsynced;
-    boolean full;
+    volatile boolean full;
     /** The offsets at which each write began and ended. */
     final List<List<Long>> writes = new ArrayList<>();
 

@@ -102,7 +102,7 @@ class LogTest {
             Slices bytes = encoded(mutation(i));
             frame.begin();
             frame.add(bytes);
-            assertEquals(PersistCallback.Outcome.DURABLE, writer.commit(frame, fsync, false));
+            assertEquals(LogWriter.Commit.WRITTEN, writer.commit(frame, fsync));
             ends.add(writer.bytes());
         }
         return ends;
@@ -374,7 +374,7 @@ class LogTest {
         frame.begin();
         frame.add(bytes);
 
-        assertEquals(PersistCallback.Outcome.FULL, writer.commit(frame, true, false));
+        assertEquals(LogWriter.Commit.NO_ROOM, writer.commit(frame, true));
 
         assertEquals(List.of(), recover(new ArrayList<>()).damage());
     }
@@ -390,12 +390,12 @@ class LogTest {
         Slices bytes = encoded(mutation(7));
         frame.begin();
         frame.add(bytes);
-        assertEquals(PersistCallback.Outcome.FULL, writer.commit(frame, true, false));
+        assertEquals(LogWriter.Commit.NO_ROOM, writer.commit(frame, true));
         disk.full = false;
 
         frame.begin();
         frame.add(bytes);
-        assertEquals(PersistCallback.Outcome.DURABLE, writer.commit(frame, true, true));
+        assertEquals(LogWriter.Commit.WRITTEN, writer.commit(frame, true));
         writer.close();
 
         List<Mutation> found = new ArrayList<>();
@@ -433,10 +433,10 @@ class LogTest {
         Slices bytes = encoded(mutation(7));
         frame.begin();
         frame.add(bytes);
-        assertEquals(PersistCallback.Outcome.FULL, writer.commit(frame, true, false));
+        assertEquals(LogWriter.Commit.NO_ROOM, writer.commit(frame, true));
         disk.full = false;
         Awaitility.await().pollInterval(Duration.ofMillis(10)).until(() -> {
-            writer.probe();
+            writer.probe(0);
             return writer.isWritable();
         });
 
@@ -645,7 +645,7 @@ class LogTest {
         LogWriter writer = writer(4096);
         frame.begin();
         frame.add(Slices.wrap(new byte[] {-1, -1, -1}));
-        writer.commit(frame, true, false);
+        writer.commit(frame, true);
 
         assertThat(recover(new ArrayList<>()).damage())
                 .singleElement()

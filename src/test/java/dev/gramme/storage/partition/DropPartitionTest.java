@@ -14,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Fixture;
@@ -146,31 +145,6 @@ class DropPartitionTest {
     }
 
     @Test
-    void a_refused_quarantine_is_undone_with_the_states_of_its_log_entry_but_not_with_later_ones() {
-        try (NodeStorage storage = NodeStorage.open(settings(directory()))) {
-            fill(storage, 0, 3, "whole");
-            assertTrue(storage.checkpoint());
-            fill(storage, 1, 2, "newer");
-        }
-        FaultyDisk disk = new FaultyDisk();
-        try (NodeStorage storage = NodeStorage.open(settings(directory()), disk)) {
-            disk.free.set(0);
-            var outcome = persist(
-                    storage,
-                    new Mutation.QuarantinePartition(1, PurgeFence.of(9)),
-                    set(number(0), state(50, "part")),
-                    set(number(1), state(50, "part")));
-            persist(storage, set(number(2), state(60, "since")));
-            assertEquals(Outcome.FULL, Fixture.await(outcome));
-
-            assertEquals(state(1, "whole"), read(storage, number(0)));
-            assertEquals(state(2, "newer"), read(storage, number(1)));
-            assertEquals(state(60, "since"), read(storage, number(2)));
-            assertEquals(PurgeFence.NONE, storage.store().purgedFence(1));
-        }
-    }
-
-    @Test
     void dropping_a_partition_keeps_its_hints() {
         NodeStorage storage = NodeStorage.open(settings(directory()));
         persistNow(storage, new Mutation.SetHint(1, key(1), OTHER, state(1, "hint")), DROP);
@@ -286,27 +260,6 @@ class DropPartitionTest {
     }
 
     @Test
-    void a_drop_that_a_full_disk_refuses_is_undone() {
-        FaultyDisk disk = new FaultyDisk();
-        try (NodeStorage storage = NodeStorage.open(settings(directory()), disk)) {
-            fill(storage, 0, 10, "in the file");
-            assertTrue(storage.checkpoint());
-            fill(storage, 5, 15, "in memory");
-            Map<String, VersionSet> before = scan(storage, 1, 100);
-            long unflushed = storage.status().unflushedBytes();
-            disk.free.set(0);
-            assertEquals(Outcome.FULL, persistNow(storage, DROP));
-            assertEquals(before, scan(storage, 1, 100));
-            assertEquals(unflushed, storage.status().unflushedBytes());
-            assertTrue(storage.store().holds(1));
-            disk.free.set(Long.MAX_VALUE);
-            org.awaitility.Awaitility.await().until(() -> storage.store().isWritable());
-            assertEquals(Outcome.DURABLE, persistNow(storage, DROP));
-            assertGone(storage);
-        }
-    }
-
-    @Test
     void a_full_disk_accepts_drops_while_there_is_any_room() {
         FaultyDisk disk = new FaultyDisk();
         StorageSettings s = settings(directory());
@@ -326,11 +279,14 @@ class DropPartitionTest {
         try (NodeStorage storage = NodeStorage.open(withReserve, disk)) {
             fill(storage, 0, 10, "in the file");
             assertTrue(storage.checkpoint());
-            disk.free.set(withReserve.logFloorBytes() - 1);
-            org.awaitility.Awaitility.await()
-                    .until(() -> persistNow(storage, set(2, state(1, "neighbour"))) == Outcome.FULL);
+            // More than a full log writes, unless a drop waits behind it.
+            disk.free.set(withReserve.logFloorBytes() / 2);
+            org.awaitility.Awaitility.await().pollInSameThread().until(() -> {
+                persist(storage, set(2, state(1, "neighbour")));
+                return !Fixture.fsyncLog(storage);
+            });
             assertEquals(Outcome.DURABLE, persistNow(storage, DROP));
-            assertEquals(Outcome.FULL, persistNow(storage, set(2, state(2, "neighbour"))));
+            Fixture.persistWaiting(storage, set(2, state(2, "neighbour")));
             assertGone(storage);
             // The neighbour may find no room.
             storage.checkpoint();

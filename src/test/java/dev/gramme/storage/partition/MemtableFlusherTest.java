@@ -20,7 +20,6 @@ import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.file.CheckpointFile;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StorageContext;
-import dev.gramme.storage.log.PersistCallback;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.migration.Migration;
 import dev.gramme.storage.partition.files.PartitionFiles;
@@ -71,7 +70,7 @@ class MemtableFlusherTest {
         assertTrue(states.flusher().awaitsLog());
         states.flusher().begin();
         assertFalse(states.flusher().flush(1));
-        states.updater().resolve(1, drop, true);
+        states.updater().confirm(1, drop);
         assertFalse(states.flusher().awaitsLog());
         assertFalse(states.flusher().flush(1));
         assertTrue(Files.exists(open.partitionFile(1)));
@@ -97,22 +96,10 @@ class MemtableFlusherTest {
         assertEquals(VersionSet.EMPTY, states.read(1, key(1)));
     }
 
-    /** The checkpoint waits for the log, and only a checkpoint can end the pause. */
-    @Test
-    void the_log_does_not_pause_while_changes_are_written_to_it_again() {
-        set(1, key(1), state(1, "waits"));
-        assertTrue(states.flusher().repeat(1, (logEntry, done) -> {
-            assertTrue(states.flusher().awaitsLog());
-            done.persisted(PersistCallback.Outcome.DURABLE);
-            return true;
-        }));
-        assertFalse(states.flusher().awaitsLog());
-    }
-
     @Test
     void writes_after_a_drop_stay_visible_while_a_checkpoint_carries_it_out() throws Exception {
         for (int round = 1; round <= 60; round++) {
-            states.updater().resolve(1, states.updater().drop(1), true);
+            states.updater().confirm(1, states.updater().drop(1));
             set(1, key(9), state(round, "after"));
             states.flusher().begin();
             CompletableFuture<Boolean> flushed =
@@ -127,6 +114,6 @@ class MemtableFlusherTest {
     }
 
     private void set(int partition, Key key, VersionSet state) {
-        states.updater().set(new Mutation.SetState(partition, key, state), MemtableEntry.of(state), null);
+        states.updater().set(new Mutation.SetState(partition, key, state), MemtableEntry.of(state));
     }
 }

@@ -3,8 +3,6 @@ package dev.gramme.storage.partition;
 import static dev.gramme.storage.Fixture.key;
 import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
@@ -15,44 +13,25 @@ import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Drops hide what is below them until they are refused, and a refused drop shows it again. */
+/** Drops hide what is below them, and forget it once they are durable. */
 class PartitionMemtableTest {
-    @Test
-    void a_fence_that_came_with_a_quarantine_goes_when_that_is_undone() {
-        PartitionMemtable memtable = new PartitionMemtable(new Cells(), PurgeFence.of(3));
-        PartitionMemtable.Drop refused = memtable.quarantine(PurgeFence.of(7));
-        assertEquals(PurgeFence.of(7), memtable.top().purgedFence());
-        memtable.resolve(refused, false);
-        assertEquals(PurgeFence.of(3), memtable.top().purgedFence());
-
-        PartitionMemtable.Drop overtaken = memtable.quarantine(PurgeFence.of(7));
-        memtable.raisePurgedFence(PurgeFence.of(9));
-        memtable.resolve(overtaken, false);
-        assertEquals(PurgeFence.of(9), memtable.top().purgedFence());
-    }
 
     @Test
-    void of_several_drops_the_refused_are_undone_and_the_durable_stay() {
+    void a_durable_drop_frees_what_is_below_it_and_nothing_above() {
         Cells memory = new Cells();
         PartitionMemtable memtable = new PartitionMemtable(memory, PurgeFence.NONE);
         memtable.set(key(1), entry(1));
+        long bytesOfOne = memtable.bytes();
         PartitionMemtable.Drop first = memtable.drop();
         memtable.set(key(2), entry(2));
         PartitionMemtable.Drop second = memtable.drop();
         memtable.set(key(3), entry(3));
-        memtable.resolve(first, false);
+
+        memtable.confirm(first);
+        assertEquals(2 * bytesOfOne, memtable.bytes());
+        memtable.confirm(second);
         assertEquals(Set.of(key(3)), keys(memtable));
-        memtable.resolve(second, false);
-        assertEquals(Set.of(key(1), key(2), key(3)), keys(memtable));
-        assertFalse(memtable.top().hidesFile());
-        PartitionMemtable.Drop third = memtable.drop();
-        memtable.set(key(4), entry(4));
-        PartitionMemtable.Drop fourth = memtable.drop();
-        memtable.resolve(third, true);
-        memtable.resolve(fourth, false);
-        assertEquals(Set.of(key(4)), keys(memtable));
-        assertTrue(memtable.top().hidesFile());
-        memtable.resolve(memtable.drop(), true);
+        memtable.confirm(memtable.drop());
         assertEquals(0, memory.usedBytes());
     }
 

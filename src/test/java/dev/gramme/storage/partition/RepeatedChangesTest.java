@@ -10,7 +10,6 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.file.MemtableEntry;
-import dev.gramme.storage.log.PersistCallback.Outcome;
 import dev.gramme.storage.memory.Cells;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,44 +31,45 @@ class RepeatedChangesTest {
     }
 
     /** @param meanwhile runs when the log gets an entry */
-    private boolean write(Outcome outcome, Runnable meanwhile) {
-        return RepeatedChanges.write(1, memtable, (logEntry, done) -> {
-            assertTrue(Thread.holdsLock(memtable), "a change could come between the entry and its place in the log");
-            for (Mutation mutation : logEntry) {
-                if (mutation instanceof Mutation.SetState set) {
-                    logged.add(set.state());
-                }
-            }
-            meanwhile.run();
-            done.persisted(outcome);
-            return true;
-        });
+    private boolean write(boolean isDurable, Runnable meanwhile) {
+        return RepeatedChanges.write(
+                1,
+                memtable,
+                logEntry -> {
+                    assertTrue(
+                            Thread.holdsLock(memtable),
+                            "a change could come between the entry and its place in the log");
+                    for (Mutation mutation : logEntry) {
+                        if (mutation instanceof Mutation.SetState set) {
+                            logged.add(set.state());
+                        }
+                    }
+                    meanwhile.run();
+                    return true;
+                },
+                () -> isDurable);
     }
 
     @Test
     void each_log_entry_has_the_newest_states() {
         setBoth(large(1));
-        assertTrue(write(Outcome.DURABLE, () -> setBoth(large(2))));
+        assertTrue(write(true, () -> setBoth(large(2))));
         assertEquals(List.of(large(1), large(2)), logged);
     }
 
     @Test
-    void nothing_counts_as_written_if_the_log_refuses_an_entry() {
+    void nothing_counts_as_written_if_the_log_has_no_room() {
         setBoth(large(1));
-        assertFalse(write(Outcome.FULL, () -> {}));
+        assertFalse(write(false, () -> {}));
         assertEquals(1, logged.size());
-        assertFalse(RepeatedChanges.write(1, memtable, (logEntry, done) -> false));
+        assertFalse(RepeatedChanges.write(1, memtable, logEntry -> false, () -> true));
     }
 
     @Test
-    void nothing_counts_as_written_if_a_drop_comes_that_may_be_undone() {
+    void nothing_counts_as_written_once_the_partition_is_dropped() {
         setBoth(large(1));
-        List<PartitionMemtable.Drop> drops = new ArrayList<>();
-        assertFalse(write(Outcome.DURABLE, () -> drops.add(memtable.drop())));
-        assertFalse(write(Outcome.DURABLE, () -> {}));
+        assertFalse(write(true, memtable::drop));
+        assertFalse(write(true, () -> {}));
         assertEquals(1, logged.size());
-        memtable.resolve(drops.getFirst(), false);
-        assertTrue(write(Outcome.DURABLE, () -> {}));
-        assertEquals(3, logged.size());
     }
 }

@@ -29,6 +29,11 @@ public interface LocalReplica {
     /** Whether the disk takes writes. */
     boolean isWritable();
 
+    /** Whether the disk takes a value of this size. A log that is behind refuses large ones first. */
+    default boolean takesValueOf(int sizeBytes) {
+        return isWritable();
+    }
+
     /** Whether the disk takes writes that free space, as a full one usually does. */
     boolean takesDeletes();
 

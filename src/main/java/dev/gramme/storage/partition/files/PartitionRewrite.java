@@ -123,6 +123,7 @@ final class PartitionRewrite {
     }
 
     private Result replaceBy(FileRewrite rewrite) throws IOException {
+        context.checkpointed().beforeReplacement();
         StateFile.FileVersion ended = file.fileVersion();
         StateFile.FileVersion copied = rewrite.finish(ended);
         long expectedBytes = running.expectedBytes();
