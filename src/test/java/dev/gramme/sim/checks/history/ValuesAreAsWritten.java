@@ -4,6 +4,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.Version;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Read;
@@ -38,6 +39,14 @@ public final class ValuesAreAsWritten implements Checker {
         return found;
     }
 
+    private static boolean isExcused(Version version, History history) {
+        boolean isAltered = history.ledger().isAltered(version.dot());
+        if (isAltered) {
+            history.tally().excused(ValuesAreAsWritten.class, Excuse.ALTERED_IN_MEMORY);
+        }
+        return isAltered;
+    }
+
     private static boolean isRenewed(Version written, Version version, History history) {
         long before = written.content().expiresMillis();
         Content content = version.content();
@@ -62,9 +71,7 @@ public final class ValuesAreAsWritten implements Checker {
         for (Version version : versions) {
             VersionLedger.KnownVersion known = history.ledger().require(version.dot());
             Version written = version.content().isStub() ? Stub.of(known.version()) : known.version();
-            if (!written.equals(version)
-                    && !isRenewed(written, version, history)
-                    && !history.ledger().isAltered(version.dot())) {
+            if (!written.equals(version) && !isRenewed(written, version, history) && !isExcused(version, history)) {
                 found.add(known + " was written as " + known.version() + " and is " + version + ", " + where);
             }
         }
