@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  *
  * <p>A body that is too large gets its answer at once. The server then reads and discards up to
  * {@link #MAX_DISCARDED_BYTES} more, so that the client can read the answer: closing a connection with unread bytes
- * resets it, and the answer is lost. Beyond that limit the server closes the connection.
+ * resets it, and the answer is lost. Beyond that limit the server closes the connection, and the answer says so
+ * if that may happen.
  */
 public final class RequestBody {
     static final long MAX_DISCARDED_BYTES = 16L * 1024 * 1024;
@@ -225,8 +226,12 @@ public final class RequestBody {
         emitter.fail(refusal);
     }
 
-    /** Reads and discards the rest of a body, up to {@link #MAX_DISCARDED_BYTES}. */
+    /** Reads and discards the rest of a body, up to {@link #MAX_DISCARDED_BYTES}. Call this before the answer. */
     public static void discard(HttpServerRequest request) {
+        // A client that doesn't expect the connection to be closed would lose its next request. HTTP/2 says so itself.
+        if (request.version() != HttpVersion.HTTP_2 && mayBeTooLongToDiscard(request)) {
+            request.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+        }
         long[] discarded = {0};
         request.handler(chunk -> {
             discarded[0] += chunk.length();
@@ -237,5 +242,10 @@ public final class RequestBody {
         // The request has its answer already, so a broken connection is of no interest.
         request.exceptionHandler(ignored -> discarded[0] = 0);
         request.resume();
+    }
+
+    private static boolean mayBeTooLongToDiscard(HttpServerRequest request) {
+        return announcedBytes(request) > MAX_DISCARDED_BYTES
+                || request.headers().contains(HttpHeaders.TRANSFER_ENCODING);
     }
 }
