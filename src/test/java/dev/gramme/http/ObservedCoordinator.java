@@ -41,6 +41,8 @@ public final class ObservedCoordinator implements RequestCoordinator {
     private volatile List<Explanation.Replica> otherReplicas = List.of();
     private volatile long aheadMillis;
 
+    private final AtomicInteger listedKeys = new AtomicInteger();
+
     public ObservedCoordinator(RequestCoordinator real) {
         this.real = real;
     }
@@ -151,7 +153,18 @@ public final class ObservedCoordinator implements RequestCoordinator {
     public Uni<ListOutcome> list(ListCommand command) {
         return answer(
                 command instanceof ListCommand.Survey ? nextList.get() : nextList.getAndSet(null),
-                () -> real.list(command));
+                () -> real.list(command).invoke(this::countListed));
+    }
+
+    private void countListed(ListOutcome outcome) {
+        if (outcome instanceof ListOutcome.Keys page) {
+            listedKeys.addAndGet(page.entries().size());
+        }
+    }
+
+    /** Returns how many keys the pages of single partitions have held. */
+    public int listedKeys() {
+        return listedKeys.get();
     }
 
     @Override

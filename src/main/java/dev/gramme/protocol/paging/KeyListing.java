@@ -48,6 +48,11 @@ public final class KeyListing {
     /** The first partition that this page lists from its beginning. The rest of an earlier one may be of any size. */
     private final int firstWholePartition;
 
+    /** What the partitions from {@link #firstWholePartition} on have added to the page. */
+    private int entriesOfWhole;
+
+    private long bytesOfWhole;
+
     /** The pages from the last survey, by partition. */
     private Map<Integer, ListOutcome> surveyed = Map.of();
 
@@ -190,17 +195,21 @@ public final class KeyListing {
             }
         }
         long wanted = Math.min(
-                partitionsFor(entriesLeft(), entries.size()),
-                partitionsFor(ReadWindow.PAGE_BYTES - valueBytes, valueBytes));
+                partitionsFor(entriesLeft(), entriesOfWhole),
+                partitionsFor(ReadWindow.PAGE_BYTES - valueBytes, bytesOfWhole));
         atOnce = (int) Math.max(1, Math.min(MAX_PARTITIONS_AT_ONCE, wanted));
     }
 
     /**
-     * Estimates how many more partitions hold {@code left} entries or bytes, if those read so far held {@code found}.
-     * With less than one per partition that is no basis, and the number just grows fourfold.
+     * Estimates how many more partitions hold {@code left} entries or bytes, if the whole ones read so far held
+     * {@code found}. With less than one per partition that is no basis, and the number just grows fourfold.
      */
     private long partitionsFor(long left, long found) {
-        return found < partitionsRead ? 4L * atOnce : left * partitionsRead / found;
+        int whole = position.partition() - firstWholePartition;
+        if (whole <= 0) {
+            return 1;
+        }
+        return found < whole ? 4L * atOnce : left * whole / found;
     }
 
     /** Returns whether nothing of the partition is left to list. */
@@ -220,6 +229,10 @@ public final class KeyListing {
             }
             entries.add(entry);
             valueBytes += bytes;
+            if (partition >= firstWholePartition) {
+                entriesOfWhole++;
+                bytesOfWhole += bytes;
+            }
         }
         // Null if the partition has no more keys in the range.
         FullName last = page.last();

@@ -145,4 +145,16 @@ class KeyListingTest {
                 () -> new Readings(node).run(listing.read()).await().indefinitely());
         assertEquals(503, failure.problem().kind().status());
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {70, 110, 120, 130, 250})
+    void paging_reads_few_keys_in_vain_if_a_partition_holds_about_a_page(int limit) {
+        for (int i = 0; i < 950; i++) {
+            put(Key.of("b", "more-" + i), Content.value(Bytes.utf8("v"), "text/plain"));
+        }
+
+        int listed = list(query("limit=" + limit).position()).size();
+
+        assertTrue(node.listedKeys() <= 1.2 * listed, node.listedKeys() + " were read for " + listed);
+    }
 }
