@@ -3,6 +3,7 @@ package dev.gramme.model.table;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.model.json.LoneSurrogates;
 import dev.gramme.model.version.Bytes;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,6 +18,11 @@ import java.util.stream.Stream;
  * in a {@link Refusal} with AWS's message, including its typos. {@link StoredItems} has the form that buckets hold.
  */
 public final class WireItems {
+    /** The limit on all names and values of a request's expressions, with their placeholders. An item's is lower. */
+    public static final int MAX_VALUES_BYTES = 2 << 20;
+
+    private static final String TOO_LARGE = "Item size has exceeded the maximum allowed size";
+
     private WireItems() {}
 
     public static Item item(JsonNode json) {
@@ -28,7 +34,7 @@ public final class WireItems {
         item.attributes().keySet().forEach(Item::checkName);
         item.checkDepth();
         if (item.itemBytes() > Item.MAX_BYTES) {
-            throw Refusal.invalid("Item size has exceeded the maximum allowed size");
+            throw Refusal.invalid(TOO_LARGE);
         }
         return item;
     }
@@ -126,9 +132,16 @@ public final class WireItems {
     }
 
     private static Value set(Value.Type type, JsonNode json) {
-        List<Value.Scalar> all = elements(json)
-                .map(element -> scalar(type.ofElements(), element))
-                .toList();
+        List<Value.Scalar> all = new ArrayList<>();
+        long bytes = 0;
+        for (JsonNode element : (Iterable<JsonNode>) elements(json)::iterator) {
+            all.add(scalar(type.ofElements(), element));
+            bytes += all.getLast().sizeBytes();
+            // Finding duplicates and sorting would take seconds for a set that can only be refused.
+            if (bytes > MAX_VALUES_BYTES) {
+                throw Refusal.invalid(TOO_LARGE);
+            }
+        }
         if (all.isEmpty()) {
             throw Refusal.invalidParameter(
                     type == Value.Type.BS

@@ -35,9 +35,6 @@ public final class Expressions {
     private static final Pattern PLACEHOLDER = Pattern.compile("[#:][A-Za-z0-9_]+");
     private static final int MAX_PLACEHOLDER_BYTES = 255;
 
-    /** All names and values together, with their placeholders. */
-    private static final int MAX_BYTES = 2 << 20;
-
     private final Input input;
     private final Placeholders placeholders;
     private long bytes;
@@ -103,7 +100,7 @@ public final class Expressions {
                         : wrong;
             }
         });
-        if (bytes > MAX_BYTES) {
+        if (bytes > WireItems.MAX_VALUES_BYTES) {
             throw Refusal.invalid(parameter + " exceeds max size");
         }
         if (input.has(parameter) && read.isEmpty()) {

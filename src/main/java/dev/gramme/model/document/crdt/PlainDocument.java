@@ -15,6 +15,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +49,7 @@ public final class PlainDocument {
     private static Bytes changed(@Nullable Content value, Change change) {
         Document document = new Document();
         if (value != null) {
-            apply(document, Change.put(leavesOf(value)));
+            apply(document, Change.put(leavesOf(value, change)));
         }
         change.conditions().forEach(condition -> check(condition, document.root));
         Edit edit = apply(document, change);
@@ -88,11 +89,19 @@ public final class PlainDocument {
         return new Content(/* tombstone= */ false, json, JSON, metadata, patch.idempotencyKey(), millis);
     }
 
-    private static List<Leaf> leavesOf(Content value) {
-        try {
-            List<Leaf> leaves = JsonReader.leaves(value.value());
+    /** A strong bucket takes any JSON, so the value may be far too large, and is refused before it is built. */
+    private static List<Leaf> leavesOf(Content value, Change change) {
+        List<Leaf> leaves = ifWithinLimits(() -> JsonReader.leaves(value.value()));
+        DocumentLimits.checkUntouched(leaves, change);
+        return ifWithinLimits(() -> {
             DocumentLimits.checkNesting(leaves.stream().map(Leaf::path));
             return leaves;
+        });
+    }
+
+    private static List<Leaf> ifWithinLimits(Supplier<List<Leaf>> reading) {
+        try {
+            return reading.get();
         } catch (RefusedChangeException e) {
             throw RefusedChangeException.notJson(e.isTooLarge() ? " within the limits (" + e.getMessage() + ")" : "");
         }

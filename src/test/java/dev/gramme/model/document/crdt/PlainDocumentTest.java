@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.gramme.model.document.Change;
+import dev.gramme.model.document.JsonReader;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.version.Bytes;
@@ -210,5 +211,30 @@ class PlainDocumentTest {
     void a_wrong_condition_is_refused_with_the_remedy(String condition, String message) {
         assertThatThrownBy(() -> changed(SEAT, "{\"if\":{" + condition + "},\"remove\":\"/a\"}"))
                 .hasMessageContaining(message);
+    }
+
+    private static String withFields(int fields) {
+        return IntStream.range(0, fields).mapToObj(i -> "\"f" + i + "\":1").collect(Collectors.joining(",", "{", "}"));
+    }
+
+    @Test
+    void refusing_a_value_with_too_many_fields_costs_little_more_than_parsing_it() {
+        String json = withFields(80_000);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+        JsonReader.leaves(Bytes.utf8(json));
+        long parsed = threads.getCurrentThreadAllocatedBytes();
+
+        assertThatThrownBy(() -> changed(json, "{\"increment\":{\"/f1\":1}}"))
+                .hasMessageContaining("the limit is 4096");
+        assertThat(threads.getCurrentThreadAllocatedBytes() - parsed).isLessThan(2 * (parsed - before));
+    }
+
+    @Test
+    void a_change_may_bring_a_value_with_too_many_fields_within_the_limit() {
+        String json = "{\"a\":1,\"large\":" + withFields(5_000) + "}";
+
+        assertEquals("{\"a\":1,\"large\":0}", changed(json, "{\"set\":{\"/large\":0}}"));
+        assertThat(changed(json, "{\"remove\":[\"/a\"]}")).startsWith("{\"large\"");
     }
 }
