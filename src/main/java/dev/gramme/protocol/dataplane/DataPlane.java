@@ -375,6 +375,7 @@ public final class DataPlane {
         parts.partitionHandoffs.topologyChanged(context.cluster().view().topology());
         parts.indexCheckTrigger.topologyChanged(context.cluster().view().topology());
         parts.purge.viewChanged(context);
+        parts.indexes.viewChanged();
         clusterChanged();
     }
 

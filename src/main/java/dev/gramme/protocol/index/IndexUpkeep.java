@@ -91,6 +91,9 @@ public final class IndexUpkeep implements OutboxConsumer {
     /** Must be called with each new view and each change of the buckets. */
     public void clusterChanged() {
         queue.clusterChanged();
+    }
+
+    public void viewChanged() {
         passes.checkAgain();
     }
 

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * have arrived in a file transfer, which updates no index.
  *
  * <p>The scheduler checks one partition after the other, if this node is the first of its owners that is up. It does so
- * whenever the buckets or the members change, and at least every hour.
+ * whenever {@linkplain IndexChanges indexes} or members change, and at least every hour.
  */
 final class Passes {
     /** Entries may still arrive for an index that was just dropped. So the pauses between two checks begin short. */
@@ -77,6 +77,7 @@ final class Passes {
     /** The partitions that need a pass by this node, even if it is not their first owner. */
     private final BitSet receivedAsFile = new BitSet();
 
+    private Catalogue catalogue = Catalogue.EMPTY;
     private @Nullable PassMarkers markers;
     private long pagesOfEnded;
     private long nextCheckNanos = Long.MIN_VALUE;
@@ -133,6 +134,12 @@ final class Passes {
     }
 
     void tick(BackgroundBudget budget, EventContext event) {
+        if (event.cluster().buckets() != catalogue) {
+            if (IndexChanges.mayNeedPass(catalogue, event.cluster().buckets())) {
+                checkAgain();
+            }
+            catalogue = event.cluster().buckets();
+        }
         // A partition that has arrived as a file can be scanned only once it is complete, and no event reports that
         // here. So keep looking.
         if (!receivedAsFile.isEmpty()) {

@@ -2,7 +2,10 @@ package dev.gramme.protocol.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -68,6 +71,39 @@ class PassesTest implements IndexStore {
         pass(30_000);
 
         assertThat(checks).isGreaterThan(1);
+    }
+
+    @Test
+    void only_changes_that_may_need_a_pass_start_a_check() {
+        BucketProperties indexed = BucketProperties.builder("b")
+                .indexes(Indexes.of(INDEXES))
+                .build()
+                .at(1);
+        isIncomplete = false;
+        change(indexed);
+        pass(120_000);
+
+        assertThat(checksAfter(BucketProperties.builder("other").ttlSeconds(9).build()))
+                .isZero();
+        assertThat(checksAfter(BucketProperties.builder("table")
+                        .table(new TableDefinition("{}", false))
+                        .indexes(Indexes.of(INDEXES))
+                        .build()
+                        .at(1)))
+                .isZero();
+        assertThat(checksAfter(indexed.with(new Indexes(List.of(), true)).at(2)))
+                .isOne();
+    }
+
+    private void change(BucketProperties bucket) {
+        cluster = cluster.withBuckets(cluster.buckets().with(bucket));
+    }
+
+    private int checksAfter(BucketProperties changed) {
+        checks = 0;
+        change(changed);
+        pass(2_000);
+        return checks;
     }
 
     @Test
