@@ -14,11 +14,10 @@ import java.util.Set;
 final class AwaitedWrites {
     private final WriteWaiter waiter;
     private final Set<WriteId> writeIds = new HashSet<>();
-    private boolean hasFailed;
 
     /**
-     * @param waiter is told when one of them has ended. All exchanges of a loop share it, so it passes the writes of
-     *     the others to {@link #ended} too
+     * @param waiter is told when one of them is durable. All exchanges of a loop share it, so it passes the writes of
+     *     the others to {@link #persisted} too
      */
     AwaitedWrites(WriteWaiter waiter) {
         this.waiter = waiter;
@@ -26,7 +25,7 @@ final class AwaitedWrites {
 
     /**
      * A merge that changes nothing names the earlier write that it relies on, so the same id may come again. It is
-     * awaited only once, because the {@link #waiter} needs to hear of its end only once.
+     * awaited only once, because the {@link #waiter} needs to hear of it only once.
      */
     void add(List<WriteId> pendingWrites, Effects out) {
         for (WriteId writeId : pendingWrites) {
@@ -37,21 +36,11 @@ final class AwaitedWrites {
     }
 
     /** Returns whether the exchange waited for this write. */
-    boolean ended(WriteId writeId, boolean durable) {
-        boolean isOurs = writeIds.remove(writeId);
-        hasFailed |= isOurs && !durable;
-        return isOurs;
+    boolean persisted(WriteId writeId) {
+        return writeIds.remove(writeId);
     }
 
     boolean isEmpty() {
         return writeIds.isEmpty();
-    }
-
-    /**
-     * Whether the disk has refused one of the writes. The exchange then ends as FULL: if it counted as having received
-     * all, a rebuild could mark the partition as complete although a crash would lose those states.
-     */
-    boolean hasFailed() {
-        return hasFailed;
     }
 }

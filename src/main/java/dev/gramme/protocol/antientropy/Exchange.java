@@ -103,7 +103,7 @@ public final class Exchange {
      * @param ring hash of the settled ring. The peer answers only if it has the same
      * @param loss the number of the partition's current loss at this node
      * @param requested the operator's request; null for a regular exchange
-     * @param waiter tells this exchange when a write has ended: {@link #writeEnded}
+     * @param waiter tells this exchange when a write is durable: {@link #persisted}
      * @param requester tells it how a request has ended: {@link #replied}, {@link #failed}
      */
     Exchange(
@@ -221,10 +221,6 @@ public final class Exchange {
     }
 
     private void ask(EventContext event) {
-        if (ownWrites.hasFailed()) {
-            end(ExchangeStatus.FULL);
-            return;
-        }
         RepairRequest next = nextRequest(event);
         if (next == null && !ownWrites.isEmpty()) {
             step = Step.WAITING_FOR_DISK;
@@ -386,9 +382,9 @@ public final class Exchange {
         }
     }
 
-    /** Notes that a write of this node is durable or has failed. Returns whether this exchange waited for it. */
-    boolean writeEnded(WriteId writeId, boolean durable) {
-        return ownWrites.ended(writeId, durable);
+    /** Notes that a write of this node is durable. Returns whether this exchange waited for it. */
+    boolean persisted(WriteId writeId) {
+        return ownWrites.persisted(writeId);
     }
 
     /** Continues if the fetched states are durable. Call this in a later event than the one in which they arrived. */
@@ -396,9 +392,7 @@ public final class Exchange {
         if (step != Step.WAITING_FOR_DISK || !ownWrites.isEmpty()) {
             return;
         }
-        if (ownWrites.hasFailed()) {
-            end(ExchangeStatus.FULL);
-        } else if (fetches.queueWritesBack(repairWrites)) {
+        if (fetches.queueWritesBack(repairWrites)) {
             step = Step.READY;
         } else {
             end(ExchangeStatus.BROKEN);

@@ -16,7 +16,6 @@ import dev.gramme.protocol.core.report.ExchangeStatus;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -286,7 +285,7 @@ public final class ExchangeInitiator {
                 requested,
                 merkleTrees,
                 ownedStates,
-                this::writeEnded,
+                this::persisted,
                 requests,
                 new Replies(partitionPeer),
                 event.nanos());
@@ -399,10 +398,10 @@ public final class ExchangeInitiator {
     }
 
     /** Continues with the exchanges that waited for this write. */
-    private void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
+    private void persisted(WriteId writeId, EventContext event) {
         boolean isAwaited = false;
         for (Exchange exchange : active) {
-            if (exchange.writeEnded(writeId, status == ReplicaStatus.OK)) {
+            if (exchange.persisted(writeId)) {
                 isAwaited = true;
                 exchange.proceedIfDurable();
                 proceed(exchange, event);

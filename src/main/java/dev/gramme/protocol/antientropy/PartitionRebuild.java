@@ -14,7 +14,6 @@ import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.core.replica.OwnedStates;
 import dev.gramme.protocol.core.report.ExchangeStatus;
 import dev.gramme.protocol.core.report.MetricEvent;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -206,10 +205,7 @@ final class PartitionRebuild {
         if (lossCheck.decide(partition, event)) {
             // The log is ordered: when this write is durable, so are all earlier ones.
             rebuild.barrierWrite = event.out().persist(List.of(new Mutation.Barrier(partition)));
-            event.out()
-                    .await(
-                            rebuild.barrierWrite,
-                            (writeId, status, at) -> barrierEnded(partition, writeId, status, at.out()));
+            event.out().await(rebuild.barrierWrite, (writeId, at) -> barrierPersisted(partition, writeId, at.out()));
         }
     }
 
@@ -323,18 +319,15 @@ final class PartitionRebuild {
         backoff.pause(ExchangeSchedule.TREE_RETRY_MILLIS, nowNanos);
     }
 
-    private void barrierEnded(int partition, WriteId writeId, ReplicaStatus status, Effects out) {
+    private void barrierPersisted(int partition, WriteId writeId, Effects out) {
         Rebuild rebuild = rebuilds.get(partition);
         if (rebuild == null || !writeId.equals(rebuild.barrierWrite)) {
             return;
         }
-        rebuild.barrierWrite = null;
-        if (status == ReplicaStatus.OK) {
-            rebuilds.remove(partition);
-            incompletePartitions.markComplete(partition, rebuild.loss, rebuild.epoch);
-            hasCompleted = true;
-            out.count(MetricEvent.PARTITION_MENDED);
-        }
+        rebuilds.remove(partition);
+        incompletePartitions.markComplete(partition, rebuild.loss, rebuild.epoch);
+        hasCompleted = true;
+        out.count(MetricEvent.PARTITION_MENDED);
     }
 
     /** Whether a rebuild has ended since the last call. */

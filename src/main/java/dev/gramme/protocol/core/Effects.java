@@ -36,13 +36,13 @@ public interface Effects {
     void send(NodeId to, Message message, long deadlineNanos);
 
     /**
-     * Makes the mutations visible at once, and durable soon.
+     * Makes the mutations visible at once, and durable soon. The log refuses nothing, so check for room first.
      *
-     * @return the write id, under which the commit log will report that they are durable, or never will be
+     * @return the write id, under which the commit log will report that they are durable
      */
     WriteId persist(List<Mutation> mutations);
 
-    /** Has {@code waiter} told when the write with this id has ended. Several may wait for one write. */
+    /** Has {@code waiter} told when the write with this id is durable. Several may wait for one write. */
     void await(WriteId writeId, WriteWaiter waiter);
 
     DiskReads reads();

@@ -1,14 +1,12 @@
 package dev.gramme.protocol.core;
 
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The callbacks that wait for writes to the commit log. A write has ended when it is durable or has failed. Each data
- * loop has its own instance.
+ * The callbacks that wait for writes to the commit log. Each data loop has its own instance.
  *
  * <p>Mostly only the part that asked for the write waits for it. But if the same data arrives again before it is
  * durable, it is not written twice, and the second request waits for the first one's write. Not thread-safe.
@@ -19,8 +17,8 @@ public final class WriteWaiters {
         private final List<WriteWaiter> all = new ArrayList<>();
 
         @Override
-        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
-            all.forEach(waiter -> waiter.writeEnded(writeId, status, event));
+        public void persisted(WriteId writeId, EventContext event) {
+            all.forEach(waiter -> waiter.persisted(writeId, event));
         }
 
         @Override
@@ -46,17 +44,17 @@ public final class WriteWaiters {
         return two;
     }
 
-    /** Whether a callback that {@link #ended} would run may itself block on the disk. */
+    /** Whether a callback that {@link #persisted} would run may itself block on the disk. */
     public boolean mayWaitForDisk(WriteId writeId) {
         WriteWaiter waiter = byWrite.get(writeId);
         return waiter != null && waiter.mayWaitForDisk();
     }
 
-    /** Tells all who wait for the write that it has ended. */
-    public void ended(WriteId writeId, ReplicaStatus status, EventContext event) {
+    /** Tells all who wait for the write that it is durable. */
+    public void persisted(WriteId writeId, EventContext event) {
         WriteWaiter waiter = byWrite.remove(writeId);
         if (waiter != null) {
-            waiter.writeEnded(writeId, status, event);
+            waiter.persisted(writeId, event);
         }
     }
 }

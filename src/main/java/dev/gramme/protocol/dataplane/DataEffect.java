@@ -24,10 +24,7 @@ public sealed interface DataEffect extends Effect {
         }
     }
 
-    /**
-     * Make these mutations visible at once and durable soon. {@link DataEvent.Persisted} or {@link
-     * DataEvent.PersistFailed} answers.
-     */
+    /** Make these mutations visible at once and durable soon. {@link DataEvent.Persisted} answers. */
     record Persist(WriteId writeId, List<Mutation> mutations) implements DataEffect {}
 
     /** Run this read on another thread. {@link DataEvent.ReadEnded} answers. */

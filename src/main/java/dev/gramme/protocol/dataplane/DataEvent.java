@@ -105,14 +105,6 @@ public sealed interface DataEvent extends Event {
     /** The mutations of the {@link DataEffect.Persist} with this {@code writeId} are durable. */
     record Persisted(WriteId writeId) implements DataEvent {}
 
-    /**
-     * The mutations of the {@link DataEffect.Persist} with this {@code writeId} are not durable and will not become so.
-     *
-     * @param full the disk is full: the node goes on reading and refuses writes. Otherwise the disk is broken and the
-     *     node is stopping
-     */
-    record PersistFailed(WriteId writeId, boolean full) implements DataEvent {}
-
     /** The read of an {@link DataEffect.Read} has run. */
     record ReadEnded(DiskRead read) implements DataEvent {}
 

@@ -19,7 +19,6 @@ import dev.gramme.protocol.dataplane.reads.ParkedEvents;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.index.PassProgress;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.ReplicaStore;
@@ -205,8 +204,7 @@ public final class DataPlane {
      */
     private boolean isBundle(DataEvent event) {
         return (event instanceof DataEvent.Received received && received.message() instanceof Message.Requests)
-                || (event instanceof DataEvent.Persisted persisted && parts.bundles.isJoined(persisted.writeId()))
-                || (event instanceof DataEvent.PersistFailed failed && parts.bundles.isJoined(failed.writeId()));
+                || (event instanceof DataEvent.Persisted persisted && parts.bundles.isJoined(persisted.writeId()));
     }
 
     private void dispatch(DataEvent event, EventContext context, PlaneEffects out) {
@@ -252,13 +250,7 @@ public final class DataPlane {
             case DataEvent.Received received ->
                 parts.messages.received(received.from(), received.message(), context, out);
             case DataEvent.Undeliverable lost -> parts.messages.undeliverable(lost.to(), lost.message(), context);
-            case DataEvent.Persisted persisted -> writeEnded(persisted.writeId(), ReplicaStatus.OK, context);
-            case DataEvent.PersistFailed failed -> {
-                // The sorted views have applied the write, which the store may now lack.
-                parts.sortedViews.dropAll();
-                ReplicaStatus why = failed.full() ? ReplicaStatus.STORAGE_FULL : ReplicaStatus.STORAGE_BROKEN;
-                writeEnded(failed.writeId(), why, context);
-            }
+            case DataEvent.Persisted persisted -> persisted(persisted.writeId(), context);
             case DataEvent.ReadEnded ended -> ended.read().ended(context, out);
             case DataEvent.Loaded loaded -> loaded.then().accept(context);
             case DataEvent.Resumed resumed -> throw new IllegalStateException("no event is parked for " + resumed);
@@ -379,13 +371,13 @@ public final class DataPlane {
         clusterChanged();
     }
 
-    /** Tells those who wait for a write that it is durable or has failed. A joined write ends each of its parts. */
-    private void writeEnded(WriteId writeId, ReplicaStatus status, EventContext context) {
+    /** Tells those who wait for a write that it is durable. A joined write ends each of its parts. */
+    private void persisted(WriteId writeId, EventContext context) {
         if (parts.bundles.isJoined(writeId)) {
-            parts.bundles.ended(writeId).forEach(part -> writeEnded(part, status, context));
+            parts.bundles.ended(writeId).forEach(part -> persisted(part, context));
             return;
         }
-        parts.replica.stateView().writeEnded(writeId, status == ReplicaStatus.OK);
-        parts.writeWaiters.ended(writeId, status, context);
+        parts.replica.stateView().persisted(writeId);
+        parts.writeWaiters.persisted(writeId, context);
     }
 }

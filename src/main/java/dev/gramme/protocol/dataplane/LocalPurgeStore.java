@@ -15,7 +15,6 @@ import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
@@ -240,11 +239,6 @@ final class LocalPurgeStore implements PurgeStore {
     @Override
     public boolean isDurable(Key key) {
         return replica.isOwnedStateDurable(key);
-    }
-
-    @Override
-    public @Nullable WriteId rewrite(int partition, Key key, EventContext event) {
-        return replica.rewrite(partition, key, event);
     }
 
     /**

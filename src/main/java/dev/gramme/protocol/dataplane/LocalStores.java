@@ -107,11 +107,6 @@ final class LocalStores implements TransferStore, HintDelivery.Holder, FileTrans
     }
 
     @Override
-    public boolean hasFailedWrites() {
-        return replica.stateView().hasFailedWrites();
-    }
-
-    @Override
     public FileTransferStore fileTransfers() {
         return store.fileTransfers();
     }

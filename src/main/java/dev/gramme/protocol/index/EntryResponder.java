@@ -14,7 +14,6 @@ import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.outbox.DeliveryQueue;
 import dev.gramme.protocol.outbox.EntryState;
 import java.util.ArrayList;
@@ -135,9 +134,8 @@ final class EntryResponder implements WriteWaiter {
     }
 
     @Override
-    public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
+    public void persisted(WriteId writeId, EventContext event) {
         writes--;
-        hasFailed |= status != ReplicaStatus.OK;
         replyIfDone(event);
     }
 

@@ -10,7 +10,6 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The consumer adds it through {@link Additions}, mostly to the commit log entry of the write that causes it.
- *   <li>Once the write of that log entry has ended, {@link #next} hands it out.
+ *   <li>Once that log entry is durable, {@link #next} hands it out. Before, a crash could lose the write, and nothing
+ *       would take the update back.
  *   <li>The consumer reports the result: {@link #settled}, {@link #repeat}, {@link #release} or {@link #putOff}.
  *   <li>{@link #dropDelivered} removes a settled update from the disk.
  * </ul>
@@ -62,6 +62,9 @@ public final class DeliveryQueue implements ScanTarget {
 
     /** Whether an update may be only on the disk: one of an earlier boot, or one that found no room or was put off. */
     private boolean mayLackUpdates = true;
+
+    /** The last log entry that adds updates, until it is durable. */
+    private @Nullable WriteId lastWrite;
 
     public DeliveryQueue(OutboxStore store, Predicate<Key> isOwnEntry) {
         this.store = store;
@@ -128,7 +131,7 @@ public final class DeliveryQueue implements ScanTarget {
         /** Returns the updates for the caller to add to a log entry with this {@code writeId}. */
         public List<Mutation> joinLogEntry(WriteId writeId, Effects out) {
             if (!mutations.isEmpty()) {
-                out.await(writeId, this);
+                await(writeId, out);
             }
             return mutations;
         }
@@ -136,16 +139,26 @@ public final class DeliveryQueue implements ScanTarget {
         /** Writes the updates in a log entry of their own. */
         public void persist(Effects out) {
             if (!mutations.isEmpty()) {
-                out.await(out.persist(mutations), this);
+                await(out.persist(mutations), out);
             }
         }
 
+        private void await(WriteId writeId, Effects out) {
+            lastWrite = lastWrite == null ? writeId : WriteId.max(lastWrite, writeId);
+            out.await(writeId, this);
+        }
+
         @Override
-        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
-            // Even if the disk has failed to store the write, this node shows its state to clients. So the updates are
-            // delivered whatever the status is.
+        public void persisted(WriteId writeId, EventContext event) {
+            if (writeId.equals(lastWrite)) {
+                lastWrite = null;
+            }
+            queueAll();
+        }
+
+        private void queueAll() {
             added.forEach((update, state) -> {
-                // Writes may end out of order, as when a full log refuses a later one at once. Keep the newest state.
+                // A state that a scan has found may have waited for a later write than a newer state did.
                 if (update.unsent == null || update.unsent.time() <= state.time()) {
                     update.unsent = state;
                 }
@@ -336,10 +349,17 @@ public final class DeliveryQueue implements ScanTarget {
         PendingUpdate.Id id = new PendingUpdate.Id(partition, entry);
         // An update that is in memory is being handled already, and may be newer than what the disk shows.
         VersionSet state = open.containsKey(id) ? null : store.read(partition, entry);
-        if (state != null) {
-            PendingUpdate update = remember(id, EntryState.of(state));
-            update.unsent = update.latest;
-            queueIfIdle(update);
+        if (state == null) {
+            return;
+        }
+        PendingUpdate update = remember(id, EntryState.of(state));
+        Additions found = new Additions();
+        found.added.put(update, update.latest);
+        // The store also shows updates that still wait for the log, and this may be one of them.
+        if (lastWrite == null) {
+            found.queueAll();
+        } else {
+            event.out().await(lastWrite, found);
         }
     }
 }

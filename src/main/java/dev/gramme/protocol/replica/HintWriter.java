@@ -72,8 +72,8 @@ final class HintWriter {
         VersionSet existing = stateView.hint(partition, key, owner);
         VersionSet merged =
                 hint(partition, key, owner, state, /* pointer= */ false, policy).applyPolicy(policy);
-        // Nothing is new, and no write of this hint has failed. An earlier write may still be pending.
-        if (existing != null && existing.equals(merged) && stateView.isStored(key, owner)) {
+        // Nothing is new. An earlier write may still be pending.
+        if (existing != null && existing.equals(merged)) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
             return stateView.pendingWrite(key, owner);
         }

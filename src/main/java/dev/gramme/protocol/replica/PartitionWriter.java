@@ -38,7 +38,7 @@ public final class PartitionWriter {
 
     /**
      * Compares the digests that another node offers with the states of this node. The result has the keys that this
-     * node needs, because its state differs or could not be written, and the pending writes of the other keys.
+     * node needs, because its state differs, and the pending writes of the other keys.
      *
      * @throws StoreBrokenException if the partition's store can't be read
      */
@@ -47,8 +47,7 @@ public final class PartitionWriter {
         Batch batch = new Batch();
         for (Message.KeyState offer : offers) {
             VersionSet owned = stateView.owned(partition, offer.key());
-            // An equal state whose write has failed is only in memory. Asking for it again gets it written.
-            if (StateDigest.of(owned) != offer.digest() || !stateView.isStored(offer.key(), /* hintFor= */ null)) {
+            if (StateDigest.of(owned) != offer.digest()) {
                 keys.add(offer.key());
             } else {
                 batch.waitFor(offer.key(), /* hintFor= */ null);
@@ -101,7 +100,7 @@ public final class PartitionWriter {
             VersionSet merged = stateMerger.absorb(owned, key, entry.state(), new EventContext(clusterState, now, out));
             Mutation.SetState change = new Mutation.SetState(partition, key, merged);
             mutations.addAll(UnorderedWrites.save(self, change, List.of(owned, entry.state()), clusterState, out));
-            if (owned.equals(merged) && stateView.isStored(key, /* hintFor= */ null)) {
+            if (owned.equals(merged)) {
                 waitFor(key, /* hintFor= */ null);
             } else {
                 mutations.add(change);
@@ -109,7 +108,7 @@ public final class PartitionWriter {
         }
 
         void setHint(int partition, Key key, NodeId owner, VersionSet hint, Effects out) {
-            if (hint.equals(stateView.hint(partition, key, owner)) && stateView.isStored(key, owner)) {
+            if (hint.equals(stateView.hint(partition, key, owner))) {
                 waitFor(key, owner);
             } else {
                 out.count(MetricEvent.HINT_STORED);

@@ -41,8 +41,8 @@ public final class PeerRequestHandler {
     /** A coordinator that waits until its write is durable here. */
     private record WaitingCoordinator(NodeId node, long id) implements WriteWaiter {
         @Override
-        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
-            event.out().send(node, new Message.ReplicaPutReply(id, status));
+        public void persisted(WriteId writeId, EventContext event) {
+            event.out().send(node, new Message.ReplicaPutReply(id, ReplicaStatus.OK));
         }
 
         @Override

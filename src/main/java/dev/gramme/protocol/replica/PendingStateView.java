@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
  * a duplicate is not written again, and may be acknowledged only when the original is durable.
  */
 public final class PendingStateView {
-    private static final int MAX_FAILED_WRITES = 16_384;
     private static final int WRITE_SLOTS = 4_096;
 
     /** Where a state is stored: as an owner's if {@code hintFor} is null, else as a hint. */
@@ -39,26 +38,14 @@ public final class PendingStateView {
     /** The states that the current event has written, which the stores do not show yet. */
     private final Map<Location, VersionSet> thisEvent = new HashMap<>();
 
-    /** The last write of each location, while it is neither durable nor failed. It may be from an earlier event. */
+    /** The last write of each location, while it is not durable. It may be from an earlier event. */
     private final Map<Location, WriteId> latestWrite = new HashMap<>();
 
-    /** By id, the locations of each write that has not ended. */
+    /** By id, the locations of each write that is not durable. */
     private final Map<WriteId, List<Location>> pendingLocations = new HashMap<>();
 
     /** The hints among {@link #thisEvent}. */
     private final ArrayDeque<Location> hintedThisEvent = new ArrayDeque<>();
-
-    /**
-     * Locations that show a state which could not be written, with the id of the failed write. If there are too many,
-     * no location is trusted.
-     */
-    private final Map<Location, WriteId> failedWrites = new HashMap<>();
-
-    /**
-     * Never reset, because the locations of further failures are not recorded. From then on, duplicates and the
-     * tombstones of a purge are written again, which is slower but safe.
-     */
-    private boolean tooManyFailedWrites;
 
     private long endedWrites;
 
@@ -205,66 +192,17 @@ public final class PendingStateView {
         return latestWrite.isEmpty() ? null : latestWrite.get(new Location(key, hintFor));
     }
 
-    /** Notes that a write is durable, or never will be. Call this before those who wait for it go on. */
-    public void writeEnded(WriteId writeId, boolean isDurable) {
-        if (isDurable) {
-            persisted(writeId);
-        } else {
-            persistFailed(writeId);
-        }
-    }
-
-    private void persisted(WriteId writeId) {
-        List<Location> locations = finish(writeId);
-        if (failedWrites.isEmpty()) {
-            return;
-        }
-        for (Location location : locations) {
-            // A full queue refuses a write at once, so that write can fail before an earlier one becomes durable. The
-            // earlier one does not contain its state, so only a later write clears the failure.
-            WriteId failed = failedWrites.get(location);
-            if (failed != null && failed.isBefore(writeId)) {
-                failedWrites.remove(location);
-            }
-        }
-    }
-
-    /**
-     * Whether the state that this location shows is durable, or will be when its pending write is. If a write fails,
-     * for example on a full disk, its state stays visible, and perhaps no later write replaces it. When the same state
-     * arrives again, it must not be acknowledged as stored.
-     */
-    public boolean isStored(Key key, @Nullable NodeId hintFor) {
-        return !tooManyFailedWrites
-                && (failedWrites.isEmpty() || !failedWrites.containsKey(new Location(key, hintFor)));
-    }
-
-    /** Whether any location shows a state that could not be written. */
-    public boolean hasFailedWrites() {
-        return tooManyFailedWrites || !failedWrites.isEmpty();
-    }
-
-    /** Notes that a write failed. Its state is not rolled back, so readers see it although it is only in memory. */
-    private void persistFailed(WriteId writeId) {
-        for (Location location : finish(writeId)) {
-            tooManyFailedWrites |= failedWrites.size() >= MAX_FAILED_WRITES;
-            if (!tooManyFailedWrites) {
-                failedWrites.merge(location, writeId, WriteId::max);
-            }
-        }
-    }
-
-    private List<Location> finish(WriteId writeId) {
+    /** Notes that a write is durable. Call this before those who wait for it go on. */
+    public void persisted(WriteId writeId) {
         List<Location> locations = pendingLocations.remove(writeId);
         if (locations == null) {
-            return List.of();
+            return;
         }
         for (int i = 0; i < locations.size(); i++) {
             Location location = locations.get(i);
             latestWrite.remove(location, writeId);
             lastEnded[slotOf(location.key())] = ++endedWrites;
         }
-        return locations;
     }
 
     /** Returns a count of the writes that have ended, which names the present moment for {@link #isDurableSince}. */
@@ -274,9 +212,7 @@ public final class PendingStateView {
 
     /** Whether the key's state was durable at {@code sequence}, and has not been written since. May wrongly say no. */
     boolean isDurableSince(long sequence, Key key) {
-        return lastEnded[slotOf(key)] <= sequence
-                && pendingWrite(key, /* hintFor= */ null) == null
-                && isStored(key, /* hintFor= */ null);
+        return lastEnded[slotOf(key)] <= sequence && pendingWrite(key, /* hintFor= */ null) == null;
     }
 
     private static int slotOf(Key key) {

@@ -145,7 +145,7 @@ public final class Replica implements LocalReplica {
 
     /** Whether the state that this node holds of the key as an owner is on its disk. */
     public boolean isOwnedStateDurable(Key key) {
-        return stateView.pendingWrite(key, /* hintFor= */ null) == null && stateView.isStored(key, /* hintFor= */ null);
+        return stateView.pendingWrite(key, /* hintFor= */ null) == null;
     }
 
     @Override
@@ -424,10 +424,7 @@ public final class Replica implements LocalReplica {
         Mutation.SetState change = new Mutation.SetState(partition, key, merged);
         List<Mutation> unordered = UnorderedWrites.save(self, change, List.of(owned, state), event.cluster(), out);
         // Nothing is new. The caller must still wait if an earlier write of this state is not durable yet.
-        if (owned.equals(merged)
-                && pointer == null
-                && unordered.isEmpty()
-                && stateView.isStored(key, /* hintFor= */ null)) {
+        if (owned.equals(merged) && pointer == null && unordered.isEmpty()) {
             out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
             return stateView.pendingWrite(key, /* hintFor= */ null);
         }
@@ -439,22 +436,6 @@ public final class Replica implements LocalReplica {
             logEntry.add(pointer);
         }
         return stateView.write(logEntry, out);
-    }
-
-    /**
-     * Writes the owned state again if the log may have refused it.
-     *
-     * @return the id of the write; null if the state is durable or being written, or can't be read or written now
-     */
-    public @Nullable WriteId rewrite(int partition, Key key, EventContext event) {
-        try {
-            VersionSet state = stateView.owned(partition, key);
-            return stateView.pendingWrite(key, /* hintFor= */ null) == null && hasRoomFor(key, state, event.cluster())
-                    ? merge(partition, key, state, /* delta= */ null, /* hintFor= */ null, event)
-                    : null;
-        } catch (StoreBrokenException alreadyReported) {
-            return null;
-        }
     }
 
     /** Merges what a read has found, unless tombstones were purged meanwhile. The client has its answer already. */

@@ -239,9 +239,7 @@ public final class SortedViews {
         }
     }
 
-    /**
-     * Must be called when the store may differ from what was {@link #written}: after a file transfer or a failed write.
-     */
+    /** Must be called when the store may differ from what was {@link #written}, as after a file transfer. */
     public void dropAll() {
         List.copyOf(byUse).forEach(this::drop);
     }

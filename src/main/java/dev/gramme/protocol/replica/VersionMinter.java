@@ -64,8 +64,7 @@ final class VersionMinter {
         long actor = owned ? dots.actor() : dots.hintActor();
         if (command.seen().counterOf(actor) > before.context().counterOf(actor)) {
             // The client has seen more of this actor's versions than this node holds. So this store has lost versions
-            // that other nodes may have (see the package's description). A write that the log refused is not lost: its
-            // state stays here until the process ends, and an unclean end renews the actor.
+            // that other nodes may have (see the package's description).
             renew(owned, out);
         }
         Dot dot = owned ? dots.mint() : dots.mintForHint();

@@ -59,8 +59,8 @@ public final class Acceptor {
     /** A node that waits for a vote, which must be durable first. */
     private record WaitingForVote(NodeId node, Vote vote) implements WriteWaiter {
         @Override
-        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
-            event.out().send(node, status == ReplicaStatus.OK ? vote : Vote.abstention(vote.id(), status));
+        public void persisted(WriteId writeId, EventContext event) {
+            event.out().send(node, vote);
         }
 
         @Override
@@ -260,20 +260,21 @@ public final class Acceptor {
         checkBallots(Register.of(held), Register.of(after));
         WriteId writeId;
         StateDelta delta = null;
-        if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, /* hintFor= */ null))) {
+        if (after.isEmpty() || after.equals(held)) {
             // Nothing to write, but the vote must still wait if an earlier write of this state is not durable yet.
             writeId = stateView.pendingWrite(key, /* hintFor= */ null);
+            // That write may wait long for room on the disk, and the votes would pile up behind it.
+            if (writeId != null && !stateView.takesDeletes()) {
+                return abstain(request, ReplicaStatus.STORAGE_FULL);
+            }
         } else if (stateView.takes(after)
                 || (stateView.takesDeletes()
                         && DiskReserve.admits(
                                 held, after, partition, self, event.cluster().view()))) {
-            // The log may store a delta in place of the state. If the state is unchanged, however, its earlier write
-            // has failed, and the log has no base for a delta. It then gets the whole state.
-            if (!after.equals(held)) {
-                delta = request instanceof VoteRequest.AcceptDelta accept
-                        ? accept.delta()
-                        : StateDeltas.between(held, after);
-            }
+            // The log may store a delta in place of the state.
+            delta = request instanceof VoteRequest.AcceptDelta accept
+                    ? accept.delta()
+                    : StateDeltas.between(held, after);
             Mutation.SetState voted = new Mutation.SetState(partition, key, after, delta);
             List<Mutation> logEntry =
                     new ArrayList<>(UnorderedWrites.save(self, voted, List.of(held), event.cluster(), event.out()));

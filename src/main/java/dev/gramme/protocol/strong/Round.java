@@ -22,7 +22,6 @@ import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.core.history.UnsentChanges;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import java.util.ArrayList;
@@ -309,12 +308,12 @@ final class Round extends Operation {
         }
 
         @Override
-        public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
+        public void persisted(WriteId writeId, EventContext event) {
             context.ownWrites().ended();
             long latencyNanos = proposer.voteLatency().ended(beganNanos, event.nanos());
             if (isAwaited()) {
                 timers.ownVoteEnded(latencyNanos, event);
-                replied(context.self(), status == ReplicaStatus.OK ? vote : Vote.abstention(id, status), event);
+                replied(context.self(), vote, event);
                 // Set the round's timer, or remove the finished round. After a reply or a timeout the caller does that,
                 // but this callback comes from the disk.
                 context.operations().stepped(Round.this);

@@ -25,7 +25,6 @@ import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.core.history.UnsentChanges;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import java.util.ArrayList;
@@ -181,8 +180,8 @@ final class StrongRead extends Operation {
             agreeing.add(self);
         } else {
             waiting.add(self);
-            event.out().await(writeId, (ended, status, at) -> {
-                answered(self, status == ReplicaStatus.OK, at);
+            event.out().await(writeId, (ended, at) -> {
+                answered(self, /* agrees= */ true, at);
                 context.operations().stepped(this);
             });
         }

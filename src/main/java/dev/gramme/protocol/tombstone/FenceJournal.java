@@ -9,7 +9,6 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeRequest;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -115,9 +114,7 @@ final class FenceJournal {
 
     private void write(List<Mutation> logEntry, PendingWrite write, Effects out) {
         pending.put(write.partition, write);
-        out.await(
-                out.persist(logEntry),
-                (writeId, status, event) -> listener.writeEnded(write, status == ReplicaStatus.OK, event));
+        out.await(out.persist(logEntry), (writeId, event) -> listener.writeEnded(write, /* durable= */ true, event));
     }
 
     /** Notes that a log entry is durable or has failed. */

@@ -6,20 +6,17 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.WriteId;
-import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * This node's side of the purge rounds that any node leads, itself included. A round has three requests:
@@ -43,17 +40,11 @@ final class PurgeParticipant {
         void send(NodeId to, PurgeReply reply);
     }
 
-    /** Runs a step that a write has caused, in a way that lets it send replies. */
-    interface StepRunner {
-        void run(EventContext event, Runnable step);
-    }
-
     private final NodeId self;
     private final PurgeStore purgeStore;
     private final PartitionFences fences;
     private final PurgeLimits limits;
     private final ReplySender sender;
-    private final StepRunner steps;
     private final FenceJournal journal;
     /** By partition, the {@link PurgeRoundNodes#hash} of the nodes that promised before the last purge of this boot. */
     private final Map<Integer, Long> participantHashes = new HashMap<>();
@@ -73,15 +64,13 @@ final class PurgeParticipant {
             PartitionFences fences,
             FenceJournal journal,
             PurgeLimits limits,
-            ReplySender sender,
-            StepRunner steps) {
+            ReplySender sender) {
         this.self = self;
         this.purgeStore = purgeStore;
         this.fences = fences;
         this.journal = journal;
         this.limits = limits;
         this.sender = sender;
-        this.steps = steps;
     }
 
     void handle(NodeId from, PurgeRequest request, long bootId, EventContext event) {
@@ -145,37 +134,19 @@ final class PurgeParticipant {
 
     /**
      * Answers with the keys that this node could purge. A tombstone that is only in memory does not count: a crash
-     * would bring back the deleted value, after the other owners have purged the key. So one that the log may have
-     * refused is written again, and the answer waits for that.
+     * would bring back the deleted value, after the other owners have purged the key.
      */
     private void confirm(NodeId from, PurgeRequest.Ask ask, long bootId, EventContext event) {
         int partition = ask.partition();
-        SortedSet<Integer> confirmed = new TreeSet<>();
-        Map<WriteId, Integer> rewrites = new HashMap<>();
-        Runnable answerIfDone = () -> {
-            if (rewrites.isEmpty()) {
-                sender.send(from, confirmation(ask, bootId, List.copyOf(confirmed)));
-            }
-        };
-        WriteWaiter waiter = (writeId, status, at) -> {
-            if (rewrites.remove(writeId) instanceof Integer index && status == ReplicaStatus.OK) {
-                confirmed.add(index);
-            }
-            steps.run(at, answerIfDone);
-        };
+        List<Integer> confirmed = new ArrayList<>();
         for (int i = 0; i < Math.min(ask.keys().size(), PurgeRound.KEYS_PER_ROUND); i++) {
             KeyDigest key = ask.keys().get(i);
-            if (!purgeStore.isPurgeable(partition, key, event.now().confirmedMillis(), limits.ageMillis())) {
-                continue;
-            }
-            if (purgeStore.isDurable(key.key())) {
+            if (purgeStore.isPurgeable(partition, key, event.now().confirmedMillis(), limits.ageMillis())
+                    && purgeStore.isDurable(key.key())) {
                 confirmed.add(i);
-            } else if (purgeStore.rewrite(partition, key.key(), event) instanceof WriteId writeId) {
-                rewrites.put(writeId, i);
-                event.out().await(writeId, waiter);
             }
         }
-        answerIfDone.run();
+        sender.send(from, confirmation(ask, bootId, List.copyOf(confirmed)));
     }
 
     private PurgeReply.Keys confirmation(PurgeRequest.Ask ask, long bootId, List<Integer> keys) {

@@ -4,7 +4,6 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.message.KeyDigest;
 import java.util.List;
 import java.util.function.Consumer;
@@ -95,15 +94,6 @@ public interface PurgeStore {
 
     /** Whether the key's state is known to be on the disk. */
     boolean isDurable(Key key);
-
-    /**
-     * Writes a state again that is not {@linkplain #isDurable durable}. Repairs would never do so, because the state is
-     * visible and equals that of the other owners.
-     *
-     * @return null if a write of the key is pending, or the store can't take another one now
-     */
-    @Nullable
-    WriteId rewrite(int partition, Key key, EventContext event);
 
     /**
      * Prepares this node to quarantine what it holds as an owner. It marks the partition as incomplete on the disk,

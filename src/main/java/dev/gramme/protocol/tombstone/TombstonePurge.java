@@ -64,7 +64,7 @@ public final class TombstonePurge {
         this.self = self;
         this.fences = fences;
         this.journal = new FenceJournal(self, purgeStore, fences, this::writeEnded);
-        this.participant = new PurgeParticipant(self, purgeStore, fences, journal, limits, this::reply, this::run);
+        this.participant = new PurgeParticipant(self, purgeStore, fences, journal, limits, this::reply);
         this.limits = limits;
         this.purgeStore = purgeStore;
         this.pass = new PurgePass(loopPartitions, limits, purgeStore, backgroundBudget);

@@ -16,7 +16,6 @@ import dev.gramme.protocol.core.pending.Requester;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.List;
@@ -311,15 +310,15 @@ public final class IncomingTransfers {
         long bytes = transfer.replied(page, event);
         budget(event).used(bytes, (long) page.entries().size() * BackgroundBudget.KEY_COST_BYTES, event.nanos());
         for (WriteId writeId : transfer.pendingWrites()) {
-            event.out().await(writeId, (ended, status, at) -> writeEnded(transfer, ended, status, at));
+            event.out().await(writeId, (durable, at) -> persisted(transfer, durable, at));
         }
         proceed(transfer, event);
     }
 
     /** Goes on with a transfer that waited for this write, unless it was abandoned. */
-    private void writeEnded(PartitionTransfer transfer, WriteId writeId, ReplicaStatus status, EventContext event) {
+    private void persisted(PartitionTransfer transfer, WriteId writeId, EventContext event) {
         if (!isAbandoned(transfer)) {
-            transfer.writeEnded(writeId, status == ReplicaStatus.OK, event);
+            transfer.persisted(writeId, event);
             proceed(transfer, event);
         }
     }

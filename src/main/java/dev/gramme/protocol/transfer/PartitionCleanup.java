@@ -8,10 +8,8 @@ import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.hints.Hints;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +26,7 @@ public final class PartitionCleanup {
     private static final System.Logger LOG = System.getLogger(PartitionCleanup.class.getName());
 
     static final int DROPS_PER_TICK = 8;
-    /** A drop that the disk refused is tried again after this time. */
+    /** A handoff that could not be written is tried again after this time. */
     static final int RETRY_MILLIS = 10_000;
 
     /**
@@ -167,8 +165,7 @@ public final class PartitionCleanup {
         Invariants.check(isDroppable(partition), "a node drops only a partition that it neither owns nor may gain");
         toDrop.clear(partition);
         notHandedOff.clear(partition);
-        WriteId writeId = event.out().persist(List.of(new Mutation.DropPartition(partition)));
-        event.out().await(writeId, (ended, status, at) -> dropEnded(partition, status, at));
+        event.out().persist(List.of(new Mutation.DropPartition(partition)));
         event.out().count(MetricEvent.PARTITION_DROPPED);
     }
 
@@ -187,13 +184,5 @@ public final class PartitionCleanup {
                 || up.stream()
                         .anyMatch(owner -> !hints.next(owner, partition, /* limit= */ 1, /* maxBytes= */ 1)
                                 .isEmpty());
-    }
-
-    /** Plans to drop the partition again if a full disk has refused it. */
-    private void dropEnded(int partition, ReplicaStatus status, EventContext event) {
-        if (status != ReplicaStatus.OK && isDroppable(partition)) {
-            toDrop.set(partition);
-            pause(event);
-        }
     }
 }

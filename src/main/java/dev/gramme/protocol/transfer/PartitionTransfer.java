@@ -85,8 +85,6 @@ final class PartitionTransfer {
     /** The ids of the writes that must be durable before the next request. */
     private final Set<WriteId> pendingWrites = new HashSet<>();
 
-    private boolean writeFailed;
-
     private long keys;
     private long bytes;
 
@@ -166,15 +164,9 @@ final class PartitionTransfer {
         digestsFirst |= copiedKeys > 0;
     }
 
-    /**
-     * Whether the next request should carry this node's Merkle leaves, so that the source can skip equal ones. Not
-     * after a failed write here, because the leaves may then include states that are not durable.
-     */
+    /** Whether the next request should carry this node's Merkle leaves, so that the source can skip equal ones. */
     boolean wantsLeaves() {
-        return digestsFirst
-                && missing.isEmpty()
-                && transferStore.isLarge(partition)
-                && !transferStore.hasFailedWrites();
+        return digestsFirst && missing.isEmpty() && transferStore.isLarge(partition);
     }
 
     /**
@@ -332,26 +324,14 @@ final class PartitionTransfer {
         return List.copyOf(pendingWrites);
     }
 
-    /**
-     * Notes that a write is durable or has failed. It is a write of the current page, or an earlier one that the page
-     * depends on.
-     */
-    void writeEnded(WriteId writeId, boolean durable, EventContext event) {
+    /** Notes that a write is durable: one of the current page, or an earlier one that the page depends on. */
+    void persisted(WriteId writeId, EventContext event) {
         pendingWrites.remove(writeId);
-        writeFailed |= !durable;
         continueIfDurable(event);
     }
 
     private void continueIfDurable(EventContext event) {
         if (step != Step.WAITING_FOR_DISK || !pendingWrites.isEmpty()) {
-            return;
-        }
-        if (writeFailed || (skipsLeaves && transferStore.hasFailedWrites())) {
-            // The disk has refused a write, so some states are visible here but not durable, and skipped leaves may
-            // have matched only because of them. Request the same page again, which writes them once more.
-            writeFailed = false;
-            missing = List.of();
-            backOff(event);
             return;
         }
         backoff.reset();

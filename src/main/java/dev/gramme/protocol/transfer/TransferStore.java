@@ -33,14 +33,6 @@ public interface TransferStore extends OwnedStates {
         return false;
     }
 
-    /**
-     * Whether a write to the disk has failed, so that readers may see states that are only in memory. A transfer then
-     * skips no equal leaves: one may be equal only because of such a state, which a crash would lose.
-     */
-    default boolean hasFailedWrites() {
-        return false;
-    }
-
     /** The partitions of which this node may have lost data. */
     IncompletePartitions incompletePartitions();
 

@@ -350,16 +350,11 @@ public final class DataLoop implements AutoCloseable {
         });
     }
 
-    /**
-     * Tells the plane whether mutations are durable. The log's thread calls this, or this loop if the log refuses them
-     * at once.
-     */
+    /** Called by the log's thread. If the log is broken, the node stops, and the plane never hears of the write. */
     private void persisted(WriteId writeId, PersistCallback.Outcome outcome) {
-        execute(
-                switch (outcome) {
-                    case DURABLE -> new DataEvent.Persisted(writeId);
-                    case BROKEN -> new DataEvent.PersistFailed(writeId, /* full= */ false);
-                });
+        if (outcome == PersistCallback.Outcome.DURABLE) {
+            execute(new DataEvent.Persisted(writeId));
+        }
     }
 
     @Override

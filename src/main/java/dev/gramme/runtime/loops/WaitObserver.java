@@ -127,7 +127,6 @@ final class WaitObserver {
             return Wait.forReplica(lost.to());
         }
         boolean isOfDisk = event instanceof DataEvent.Persisted
-                || event instanceof DataEvent.PersistFailed
                 || event instanceof DataEvent.ReadEnded
                 || event instanceof DataEvent.Resumed;
         return isOfDisk ? Wait.DISK : null;

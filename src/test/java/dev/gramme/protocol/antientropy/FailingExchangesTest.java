@@ -37,18 +37,6 @@ class FailingExchangesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void fetched_states_that_the_log_refuses_fail_the_exchange(boolean hasKey) {
-        owners.b.put("k", 2, 1, "v");
-        if (hasKey) {
-            owners.a.put("k", 1, 1, "w");
-        }
-        owners.a.isLogRefusing = true;
-
-        assertThat(owners.compare().getFirst().status()).isEqualTo(ExchangeStatus.FULL);
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
     void a_state_that_cannot_be_read_for_the_peer_fails_the_exchange(boolean peerHasKey) {
         owners.a.put("k", 1, 1, "v");
         if (peerHasKey) {
@@ -76,22 +64,19 @@ class FailingExchangesTest {
                 .isEqualTo(isBroken ? ExchangeStatus.BROKEN : ExchangeStatus.BUSY);
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_refused_write_or_a_lost_tree_between_two_steps_fails_the_exchange(boolean isRefused) {
+    @Test
+    void a_lost_tree_between_two_steps_fails_the_exchange() {
         owners.b.put("k", 2, 1, "v");
-        owners.a.isLogRefusing = isRefused;
         owners.dropBeforeDelivery = message -> {
             owners.a.exchangeGate.open = !(message instanceof Message.StatesPage);
             return false;
         };
         assertThat(owners.compare()).isEmpty();
-        owners.a.unbuilt = isRefused ? 0 : 1;
+        owners.a.unbuilt = 1;
         owners.a.exchangeGate.open = true;
         owners.pass(20);
 
-        assertThat(owners.a.exchanged.getFirst().status())
-                .isEqualTo(isRefused ? ExchangeStatus.FULL : ExchangeStatus.BUSY);
+        assertThat(owners.a.exchanged.getFirst().status()).isEqualTo(ExchangeStatus.BUSY);
     }
 
     @Test

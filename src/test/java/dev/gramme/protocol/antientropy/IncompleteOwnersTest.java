@@ -361,11 +361,11 @@ class IncompleteOwnersTest {
     @Test
     void a_partition_is_complete_only_once_its_rebuild_is_durable() {
         wipe(a);
-        three.refusingDisk = a::equals;
+        three.waitingLog = a::equals;
         three.pass(2_000);
         assertTrue(isIncomplete(a));
 
-        three.refusingDisk = node -> false;
+        three.waitingLog = node -> false;
         three.pass(500);
         assertFalse(isIncomplete(a));
     }

@@ -35,7 +35,6 @@ class InterruptedRebuildTest {
         UNREADABLE_SOURCE,
         UNREADABLE_STORE,
         FULL_DISK,
-        REFUSED_WRITE,
         PURGE_THAT_THE_SOURCE_MISSED
     }
 
@@ -72,14 +71,14 @@ class InterruptedRebuildTest {
     }
 
     @Test
-    void a_barrier_that_the_log_refuses_leaves_the_partition_incomplete() {
-        nodes.refusingDisk = rebuilt::equals;
+    void a_barrier_that_waits_for_the_log_leaves_the_partition_incomplete() {
+        nodes.waitingLog = rebuilt::equals;
         own.losses.markIncomplete(partition);
 
         nodes.pass(100);
         assertThat(own.losses.isIncomplete(partition)).isTrue();
 
-        nodes.refusingDisk = node -> false;
+        nodes.waitingLog = node -> false;
         nodes.pass(100);
         assertThat(own.losses.isIncomplete(partition)).isFalse();
     }
@@ -111,7 +110,6 @@ class InterruptedRebuildTest {
             case UNREADABLE_SOURCE -> source.broken = true;
             case UNREADABLE_STORE -> own.broken = true;
             case FULL_DISK -> own.writable = false;
-            case REFUSED_WRITE -> nodes.refusingDisk = rebuilt::equals;
             case PURGE_THAT_THE_SOURCE_MISSED -> own.apply(new Mutation.Purge(partition, PurgeFence.of(9), List.of()));
         }
     }

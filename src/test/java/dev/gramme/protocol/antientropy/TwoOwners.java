@@ -76,7 +76,6 @@ public final class TwoOwners {
         public boolean unreadable;
 
         boolean areStatesUnreadable;
-        boolean isLogRefusing;
 
         /** Admits the exchanges that this owner begins. */
         public final TestBudget exchangeGate = new TestBudget();
@@ -231,8 +230,7 @@ public final class TwoOwners {
             List<WriteId> writeIds = List.copyOf(toPersist);
             toPersist.clear();
             writeIds.forEach(writeId -> {
-                writeWaiters.ended(
-                        writeId, writable && !isLogRefusing ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL, event());
+                writeWaiters.persisted(writeId, event());
                 eventIsOver();
             });
         }

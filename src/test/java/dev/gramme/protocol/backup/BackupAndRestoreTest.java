@@ -134,10 +134,6 @@ class BackupAndRestoreTest {
         five.pass(100);
         assertNull(five.restores.get(stuck));
         five.stuckDisk = node -> false;
-        five.refusingDisk = node -> node.equals(asked);
-        long refused = five.restore(asked, pages(states(11, 1)).getFirst());
-        five.pass(100);
-        assertEquals(Failure.STORAGE_FULL, five.restores.get(refused).failure());
         five.disks.get(asked).writable = false;
         long full = five.restore(asked, page);
         assertEquals(Failure.STORAGE_FULL, five.restores.get(full).failure());

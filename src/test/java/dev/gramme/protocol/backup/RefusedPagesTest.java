@@ -107,13 +107,6 @@ class RefusedPagesTest {
     }
 
     @Test
-    void a_write_that_the_log_refuses_fails_the_page() {
-        nodes.refusingDisk = asked::equals;
-
-        assertThat(outcomeOf(restore(PLAIN, false)).failure()).isEqualTo(Failure.STORAGE_FULL);
-    }
-
-    @Test
     void a_purge_before_the_merge_outdates_the_page() {
         long request = restore(PLAIN, false);
         disk.apply(new Mutation.Purge(partition, PurgeFence.of(9), List.of()));

@@ -241,6 +241,6 @@ class NoticesTest implements PartialEffects {
 
     @Override
     public void await(WriteId writeId, WriteWaiter waiter) {
-        waiter.writeEnded(writeId, ReplicaStatus.OK, atSecond(0));
+        waiter.persisted(writeId, atSecond(0));
     }
 }

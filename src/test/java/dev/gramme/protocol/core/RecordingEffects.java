@@ -3,7 +3,6 @@ package dev.gramme.protocol.core;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,9 +16,9 @@ public class RecordingEffects implements PartialEffects {
     private final ArrayDeque<WriteId> pending = new ArrayDeque<>();
     private long lastId;
 
-    public void endWrites(ReplicaStatus status, EventContext event) {
+    public void endWrites(EventContext event) {
         for (int left = pending.size(); left > 0; left--) {
-            waiters.ended(pending.remove(), status, event);
+            waiters.persisted(pending.remove(), event);
         }
     }
 

@@ -9,7 +9,6 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -28,8 +27,8 @@ class WriteWaitersTest {
     private WriteWaiter named(String name, boolean mayWait) {
         return new WriteWaiter() {
             @Override
-            public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
-                told.add(name + " " + writeId + " " + status);
+            public void persisted(WriteId writeId, EventContext event) {
+                told.add(name + " " + writeId);
             }
 
             @Override
@@ -45,9 +44,9 @@ class WriteWaitersTest {
             waiters.add(new WriteId(7), named(name, false));
         }
         waiters.add(new WriteId(8), named("d", false));
-        waiters.ended(new WriteId(7), ReplicaStatus.STORAGE_FULL, EVENT);
-        waiters.ended(new WriteId(7), ReplicaStatus.OK, EVENT);
-        assertEquals(List.of("a 7 STORAGE_FULL", "b 7 STORAGE_FULL", "c 7 STORAGE_FULL"), told);
+        waiters.persisted(new WriteId(7), EVENT);
+        waiters.persisted(new WriteId(7), EVENT);
+        assertEquals(List.of("a 7", "b 7", "c 7"), told);
     }
 
     @Test
@@ -55,7 +54,7 @@ class WriteWaitersTest {
         for (int i = 0; i < 100_000; i++) {
             waiters.add(new WriteId(7), named("a", false));
         }
-        waiters.ended(new WriteId(7), ReplicaStatus.OK, EVENT);
+        waiters.persisted(new WriteId(7), EVENT);
         assertEquals(100_000, told.size());
     }
 
@@ -67,7 +66,7 @@ class WriteWaitersTest {
         waiters.add(new WriteId(7), named("c", false));
         assertTrue(waiters.mayWaitForDisk(new WriteId(7)));
         assertFalse(waiters.mayWaitForDisk(new WriteId(8)));
-        waiters.ended(new WriteId(7), ReplicaStatus.OK, EVENT);
+        waiters.persisted(new WriteId(7), EVENT);
         assertFalse(waiters.mayWaitForDisk(new WriteId(7)));
     }
 }

@@ -174,14 +174,16 @@ class DataPlaneTest {
     }
 
     @Test
-    void a_spare_node_keeps_the_hint_when_the_disk_of_the_fallback_refuses_it() {
+    void a_spare_node_keeps_the_hint_when_the_disk_of_the_fallback_fills() {
         MiniCluster seven = new MiniCluster(7, 3);
         List<NodeId> owners = seven.owners(KEY);
         owners.forEach(seven::down);
         PreferenceList list = seven.view().forWrites(seven.ring.partitionOf(KEY));
         NodeId fallback = list.entries().get(0).node();
-        seven.refusingDisk = fallback::equals;
-        seven.put(fallback, KEY, NOTHING, "v");
+        seven.waitingLog = fallback::equals;
+        seven.send(fallback, seven.command(KEY, NOTHING, "v"));
+        seven.disks.get(fallback).writable = false;
+        seven.sleep(500);
         NodeId spare = list.spare().get(0);
         assertNotNull(seven.disks.get(spare).hint(KEY, owners.get(0)));
         assertNull(seven.disks.get(spare).hint(KEY, fallback));

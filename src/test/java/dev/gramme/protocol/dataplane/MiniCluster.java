@@ -82,7 +82,7 @@ public final class MiniCluster {
     public Predicate<Flight> refused = flight -> false;
     /** Whether every message arrives twice. */
     public boolean doubled;
-    /** Nodes whose writes neither become durable nor fail. */
+    /** Nodes whose writes never become durable. */
     public Predicate<NodeId> stuckDisk = node -> false;
     /** Nodes whose time no majority has confirmed. */
     public Predicate<NodeId> unconfirmedTime = node -> false;
@@ -95,8 +95,10 @@ public final class MiniCluster {
 
     private final SortedMap<Long, List<Delivery>> slowWrites = new TreeMap<>();
 
-    /** Nodes whose writes fail because the disk is full. */
-    public Predicate<NodeId> refusingDisk = node -> false;
+    /** Nodes whose writes wait for room on the disk. They become durable at the first tick after that. */
+    public Predicate<NodeId> waitingLog = node -> false;
+
+    private final List<Delivery> waitingWrites = new ArrayList<>();
 
     /** If set, the order of messages is random, and each message may be lost or doubled. */
     @Nullable
@@ -425,6 +427,7 @@ public final class MiniCluster {
         int ticks = 0;
         for (long passed = 0; passed < millis; passed += DataPlane.TICK_MILLIS) {
             nanos += DataPlane.TICK_MILLIS * 1_000_000L;
+            waitingWrites.removeIf(write -> !waitingLog.test(write.at()) && queue.add(write));
             while (!slowWrites.isEmpty() && slowWrites.firstKey() <= nanos) {
                 queue.addAll(slowWrites.pollFirstEntry().getValue());
             }
@@ -476,8 +479,9 @@ public final class MiniCluster {
                 logWrites++;
                 MemoryDisk disk = disks.get(at);
                 persist.mutations().forEach(disk::apply);
-                if (refusingDisk.test(at)) {
-                    queue.add(new Delivery(at, new DataEvent.PersistFailed(persist.writeId(), true)));
+                if (waitingLog.test(at)
+                        || waitingWrites.stream().anyMatch(write -> write.at().equals(at))) {
+                    waitingWrites.add(new Delivery(at, new DataEvent.Persisted(persist.writeId())));
                 } else if (!stuckDisk.test(at)) {
                     Collection<Delivery> due = diskMillis == 0
                             ? queue

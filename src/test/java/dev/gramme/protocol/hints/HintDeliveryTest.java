@@ -249,15 +249,15 @@ class HintDeliveryTest {
     }
 
     @Test
-    void a_hint_stays_while_its_owner_refuses_it() {
+    void a_hint_stays_until_its_owner_has_it_on_disk() {
         three.down(absent);
         three.send(coordinator, three.command(Key.of("b", "k"), CausalContext.EMPTY, "v"));
-        three.refusingDisk = absent::equals;
+        three.waitingLog = absent::equals;
         three.heal();
         three.pass(500);
         assertEquals(1, three.hints());
 
-        three.refusingDisk = node -> false;
+        three.waitingLog = node -> false;
         three.pass(2_000);
         assertEquals(0, three.hints());
     }

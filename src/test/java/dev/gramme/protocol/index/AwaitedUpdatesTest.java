@@ -62,6 +62,16 @@ class AwaitedUpdatesTest {
         assertThat(one.indexWaits).containsEntry(REQUEST, false);
     }
 
+    @Test
+    void a_value_that_the_disk_has_not_taken_is_not_indexed() {
+        one.waitingLog = any -> true;
+
+        write("k");
+        one.pass(2_000);
+
+        assertThat(values()).isEmpty();
+    }
+
     private void await(int timeoutMillis) {
         one.handle(node, new DataEvent.AwaitIndexes(REQUEST, timeoutMillis));
     }

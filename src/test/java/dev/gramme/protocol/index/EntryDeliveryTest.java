@@ -23,7 +23,6 @@ import dev.gramme.protocol.dataplane.EmptyOutboxStore;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.outbox.DeliveryQueue;
 import dev.gramme.protocol.outbox.EntryState;
 import java.util.ArrayList;
@@ -90,7 +89,7 @@ class EntryDeliveryTest {
         List<Boolean> delivered = new ArrayList<>();
         DeliveryQueue.Additions additions = queue.additions();
         additions.add(partition, ENTRY, EntryState.absent(5), delivered::add);
-        additions.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
+        additions.persisted(new WriteId(1), null);
         tick(atSecond(1));
 
         pending.replied(
@@ -144,7 +143,7 @@ class EntryDeliveryTest {
     private void add(EntryState state) {
         DeliveryQueue.Additions additions = queue.additions();
         additions.add(partition, ENTRY, state, null);
-        additions.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
+        additions.persisted(new WriteId(1), null);
     }
 
     private void tick(EventContext event) {

@@ -30,7 +30,6 @@ import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.outbox.DeliveryQueue;
 import dev.gramme.protocol.outbox.EntryState;
 import dev.gramme.protocol.outbox.MemoryOutbox;
@@ -73,7 +72,6 @@ class FailingEntriesTest {
     enum Obstacle {
         FULL_DISK,
         BROKEN_DISK,
-        REFUSING_LOG,
         STUCK_LOG,
         OTHER_RING
     }
@@ -84,7 +82,6 @@ class FailingEntriesTest {
         switch (obstacle) {
             case FULL_DISK -> owners.disks.get(other).writable = false;
             case BROKEN_DISK -> owners.disks.get(other).broken = true;
-            case REFUSING_LOG -> owners.refusingDisk = other::equals;
             case STUCK_LOG -> owners.stuckDisk = other::equals;
             case OTHER_RING ->
                 owners.setTopology(
@@ -163,7 +160,7 @@ class FailingEntriesTest {
         add(PRESENT);
         for (int second = 0; second < 6; second++) {
             EventContext event = new EventContext(cluster, new Now(second * 1_000_000_000L, 1), out);
-            out.endWrites(ReplicaStatus.OK, event);
+            out.endWrites(event);
             pending.tick(event);
             delivery.tick(event);
             requests.sendAll(event);

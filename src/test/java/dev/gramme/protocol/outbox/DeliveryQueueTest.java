@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RecordingEffects;
 import dev.gramme.protocol.core.WriteId;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -58,7 +58,7 @@ class DeliveryQueueTest {
         if (isSettledFirst) {
             queue.settled(update, OLD);
         }
-        add(NEW, ReplicaStatus.OK);
+        add(NEW);
         assertThat(queue.next()).isNull();
         if (!isSettledFirst) {
             queue.settled(update, OLD);
@@ -75,7 +75,7 @@ class DeliveryQueueTest {
         PendingUpdate update = handOut(OLD);
         update.takeUnsent();
         if (hasChanged) {
-            add(NEW, ReplicaStatus.OK);
+            add(NEW);
         }
         queue.repeat(update, OLD);
 
@@ -83,19 +83,9 @@ class DeliveryQueueTest {
     }
 
     @Test
-    void the_update_of_a_refused_write_is_delivered_and_an_earlier_write_does_not_displace_it() {
-        DeliveryQueue.Additions slow = queue.additions();
-        slow.add(0, ENTRY, OLD, null);
-        add(NEW, ReplicaStatus.OVERLOADED);
-        slow.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
-
-        assertThat(queue.next().takeUnsent()).isEqualTo(NEW);
-    }
-
-    @Test
     void an_update_that_was_put_off_is_reported_as_undelivered_and_found_again() {
         List<Boolean> results = new ArrayList<>();
-        add(NEW, ReplicaStatus.OK);
+        add(NEW);
         queue.additions().add(0, ENTRY, NEW, results::add);
         queue.putOff(queue.next(), true);
 
@@ -108,7 +98,7 @@ class DeliveryQueueTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_new_state_is_dated_after_one_that_was_put_off_if_that_can_be_read(boolean isReadable) {
-        add(NEW, ReplicaStatus.OK);
+        add(NEW);
         queue.putOff(queue.next(), false);
         disk.isUnreadable = !isReadable;
 
@@ -118,10 +108,26 @@ class DeliveryQueueTest {
     @Test
     void an_update_without_room_in_memory_is_stored_and_scanned_for() {
         queue.additions().add(0, Key.of("index", "large"), NEW.withProjection(Bytes.of(new byte[4 << 20])), null);
-        add(NEW, ReplicaStatus.OK);
+        add(NEW);
 
         assertThat(disk.read(0, ENTRY)).isEqualTo(NEW.toVersionSet());
         assertThat(queue.scans().tryBegin(0)).isTrue();
+    }
+
+    /** A crash would lose the write that caused it, and nothing would take the update back. */
+    @Test
+    void an_update_that_a_scan_finds_before_it_is_durable_waits_for_the_log() {
+        queue.additions().add(0, Key.of("index", "large"), NEW.withProjection(Bytes.of(new byte[4 << 20])), null);
+        DeliveryQueue.Additions additions = queue.additions();
+        additions.add(0, ENTRY, NEW, null);
+        additions.persist(out);
+        disk.apply(out.written);
+
+        queue.found(0, ENTRY, new EventContext(null, null, out));
+        assertThat(queue.next()).isNull();
+
+        out.endWrites(null);
+        assertThat(queue.next().takeUnsent()).isEqualTo(NEW);
     }
 
     @Test
@@ -133,6 +139,7 @@ class DeliveryQueueTest {
         additions.add(0, other, NEW, null);
         additions.persist(out);
         disk.apply(out.written);
+        out.endWrites(null);
         DeliveryBarrier barrier = new DeliveryBarrier(queue);
 
         queue.settled(large, large.takeUnsent());
@@ -147,18 +154,18 @@ class DeliveryQueueTest {
         assertThat(barrier.isPassed(/* isScanning= */ false)).isTrue();
     }
 
-    private void add(EntryState state, ReplicaStatus status) {
+    private void add(EntryState state) {
         DeliveryQueue.Additions additions = queue.additions();
         additions.add(0, ENTRY, state, null);
         additions.persist(out);
         disk.apply(out.written);
-        out.endWrites(status, null);
+        out.endWrites(null);
     }
 
     private PendingUpdate handOut(EntryState state) {
         DeliveryQueue.Additions additions = queue.additions();
         additions.add(0, ENTRY, state, null);
-        additions.writeEnded(new WriteId(1), ReplicaStatus.OK, null);
+        additions.persisted(new WriteId(1), null);
         return Objects.requireNonNull(queue.next());
     }
 }

@@ -166,7 +166,7 @@ class ExpiryRenewalTest {
         NodeId asked = five.nonOwner(KEY);
         five.put(owners.getFirst(), KEY, NOTHING, "v");
         GetOutcome.Read read = five.get(asked, KEY);
-        five.refusingDisk = asked::equals;
+        five.waitingLog = asked::equals;
         five.lost = flight -> flight.message() instanceof Message.ReplicaPut
                 && owners.contains(flight.to())
                 && !flight.to().equals(owners.get(1));

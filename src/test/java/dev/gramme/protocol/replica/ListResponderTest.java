@@ -200,7 +200,7 @@ class ListResponderTest extends HeldReads implements HintedStates {
             case UNCHECKED_DISK -> view = Views.withUncheckedDisk(view);
             case UNKNOWN_PURGES -> fences.purged = PurgeFence.HIGHEST;
             case PENDING_WRITE -> states.write(List.of(set), this);
-            case ENDED_WRITE -> states.writeEnded(states.write(List.of(set), this), true);
+            case ENDED_WRITE -> states.persisted(states.write(List.of(set), this));
         }
     }
 

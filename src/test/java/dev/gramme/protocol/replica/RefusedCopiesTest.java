@@ -37,7 +37,6 @@ class RefusedCopiesTest {
     enum Obstacle {
         FULL_DISK,
         BROKEN_DISK,
-        REFUSING_LOG,
         STUCK_LOG,
         LATER_PURGE,
         NO_RING,
@@ -75,7 +74,7 @@ class RefusedCopiesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REFUSING_LOG", "STUCK_LOG"})
+    @EnumSource(names = {"STUCK_LOG"})
     void the_replica_of_the_coordinator_counts_only_on_disk(Obstacle obstacle) {
         obstruct(coordinator, obstacle);
 
@@ -145,7 +144,7 @@ class RefusedCopiesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"BROKEN_DISK", "REFUSING_LOG"})
+    @EnumSource(names = {"BROKEN_DISK"})
     void a_hint_that_the_coordinator_cannot_write_fills_no_place(Obstacle obstacle) {
         nodes.silentlyDown(owner);
         nodes.deliver(
@@ -202,7 +201,6 @@ class RefusedCopiesTest {
                 disk.broken = true;
                 disk.hintsUnreadable = true;
             }
-            case REFUSING_LOG -> nodes.refusingDisk = node::equals;
             case STUCK_LOG -> nodes.stuckDisk = node::equals;
             case LATER_PURGE -> disk.apply(new Mutation.Purge(partition, PurgeFence.of(9), List.of()));
             case NO_RING -> nodes.setTopology(node, Topologies.settled(Ring.empty(nodes.ring.partitions(), 3)));

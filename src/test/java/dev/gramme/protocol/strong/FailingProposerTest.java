@@ -39,7 +39,7 @@ class FailingProposerTest {
 
     @Test
     void another_owner_carries_out_a_write_whose_promise_was_not_stored() {
-        cluster.refusingDisk = proposer::equals;
+        cluster.waitingLog = proposer::equals;
 
         assertThat(outcomeOf(send("first"))).isInstanceOf(PutOutcome.Written.class);
         assertThat(MiniCluster.texts(cluster.get(other, KEY).versions())).containsExactly("first");
@@ -48,7 +48,7 @@ class FailingProposerTest {
     /** The proposer leads, so the other owners accept the write before it learns that its disk is full. */
     private long sendAsDiskFills() {
         send("first");
-        cluster.refusingDisk = proposer::equals;
+        cluster.waitingLog = proposer::equals;
         long request = send("second");
         cluster.disks.get(proposer).writable = false;
         assertThat(MiniCluster.texts(cluster.held(other, KEY))).containsExactly("second");
@@ -76,7 +76,7 @@ class FailingProposerTest {
     void each_other_owner_is_asked_once() {
         List<NodeId> asked = new ArrayList<>();
         cluster.lost = flight -> flight.message() instanceof Message.CoordinatePut && !asked.add(flight.to());
-        cluster.refusingDisk = node -> true;
+        cluster.disks.values().forEach(disk -> disk.writable = false);
 
         assertThat(outcomeOf(send("first"))).isInstanceOf(PutOutcome.Failed.class);
         assertThat(asked).containsExactlyElementsOf(cluster.owners(KEY).subList(1, 3));

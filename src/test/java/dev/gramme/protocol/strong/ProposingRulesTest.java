@@ -145,12 +145,10 @@ class ProposingRulesTest {
         assertThat(outcomes()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void nothing_is_decided_without_the_own_vote_on_disk(boolean isRefused) {
+    @Test
+    void nothing_is_decided_without_the_own_vote_on_disk() {
         begin();
         nodes.stuckDisk = owners.first::equals;
-        nodes.refusingDisk = node -> isRefused && node.equals(owners.first);
         owners.votes(owners.second);
         owners.votes(owners.second);
         owners.votes(owners.third);

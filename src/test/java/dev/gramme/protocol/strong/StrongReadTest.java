@@ -125,11 +125,9 @@ class StrongReadTest {
         assertThat(nodes.gets).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void the_own_state_counts_only_once_it_is_durable(boolean isRefused) {
+    @Test
+    void the_own_state_counts_only_once_it_is_durable() {
         nodes.stuckDisk = owners.first::equals;
-        nodes.refusingDisk = node -> isRefused && node.equals(owners.first);
         nodes.deliver(owners.second, owners.first, new VoteRequest.Accept(1, owners.key, nodes.ring.version(), NEW));
         owners.store(owners.second, NEW);
         owners.store(owners.third, NEW);

@@ -12,15 +12,13 @@ import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
-import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.dataplane.DataEffect;
-import dev.gramme.protocol.dataplane.DataEvent;
+import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
@@ -77,12 +75,15 @@ class VotingRulesTest {
     }
 
     @Test
-    void a_vote_that_the_log_refuses_is_not_granted_until_it_is_written_again() {
-        nodes.refusingDisk = voter::equals;
-        assertThat(List.of(vote(accept(LOW)), vote(accept(LOW)), vote(look())))
+    void votes_do_not_pile_up_behind_one_that_waits_for_room() {
+        nodes.waitingLog = voter::equals;
+        nodes.deliver(proposer, voter, accept(LOW));
+        nodes.disks.get(voter).writable = false;
+        assertThat(List.of(vote(accept(LOW)), vote(look())))
                 .containsOnly(Vote.abstention(1, ReplicaStatus.STORAGE_FULL));
 
-        nodes.refusingDisk = node -> false;
+        nodes.waitingLog = node -> false;
+        nodes.pass(DataPlane.TICK_MILLIS);
         assertThat(vote(accept(LOW)).isGranted()).isTrue();
     }
 
@@ -202,23 +203,6 @@ class VotingRulesTest {
         assertThat(vote(look()).isGranted()).isTrue();
         assertThat(vote(new VoteRequest.Prepare(1, owners.key, ring, LOW, 0, 5)).isGranted())
                 .isTrue();
-    }
-
-    @Test
-    void a_repeated_vote_is_logged_whole_if_the_log_has_refused_it_before() {
-        VoteRequest accept = new VoteRequest.Accept(1, owners.key, ring, accepted(LOW, "x".repeat(100_000)));
-        nodes.refusingDisk = voter::equals;
-        vote(accept);
-
-        List<DataEffect> effects = nodes.planes
-                .get(voter)
-                .handle(new DataEvent.Received(proposer, accept), new Now(nodes.nanos(), nodes.wallMillis()));
-
-        assertThat(effects)
-                .filteredOn(DataEffect.Persist.class::isInstance)
-                .flatMap(effect -> ((DataEffect.Persist) effect).mutations())
-                .containsExactly(
-                        new Mutation.SetState(owners.partition, owners.key, nodes.held(voter, owners.key), null));
     }
 
     @ParameterizedTest

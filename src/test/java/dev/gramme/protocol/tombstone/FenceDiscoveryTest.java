@@ -286,11 +286,7 @@ class FenceDiscoveryTest {
 
         store.canMarkIncomplete = true;
         node.pass(10);
-        node.lastWriteFinished(false);
         assertEquals(PurgeFence.HIGHEST, node.fences.minimumMergeFence(P));
-        assertEquals(1, store.failedQuarantines);
-
-        node.pass(10);
         assertThat(store.logEntries.getLast()).contains(new Mutation.QuarantinePartition(P));
         node.lastWriteFinished(true);
         assertEquals(PurgeFence.of(9), node.fences.minimumMergeFence(P));
@@ -301,8 +297,6 @@ class FenceDiscoveryTest {
         store.promised = PurgeFence.of(9);
         PurgeFixture.Node node = fixture.node(D, joining(RING));
         List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.of(9)));
-        node.pass(10);
-        node.lastWriteFinished(false);
         node.pass(10);
         assertFalse(node.purge.knowsFences());
 

@@ -124,19 +124,14 @@ class MissedPurgeTest {
         assertEquals(1, store.hintScans);
         assertEquals(1, store.logEntries.size());
 
-        owner.lastWriteFinished(false);
-        owner.retry();
         owner.lastWriteFinished(true);
         owner.retry();
         owner.lastWriteFinished(true);
         owner.retry();
 
-        assertEquals(4, store.hintScans);
-        assertTrue(
-                store.logEntries.get(1).contains(new Mutation.QuarantinePartition(1, PurgeFence.of(7))),
-                "the failed one waits for its turn");
+        assertEquals(3, store.hintScans);
+        assertTrue(store.logEntries.get(1).contains(new Mutation.QuarantinePartition(1, PurgeFence.of(7))));
         assertTrue(store.logEntries.get(2).contains(new Mutation.QuarantinePartition(2, PurgeFence.of(7))));
-        assertTrue(store.logEntries.get(3).contains(new Mutation.QuarantinePartition(0, PurgeFence.of(7))));
     }
 
     @Test
@@ -150,7 +145,7 @@ class MissedPurgeTest {
         assertEquals(1, store.logEntries.size(), "the first log entry of hints is not finished");
         owner.lastWriteFinished(true);
         owner.retry();
-        owner.lastWriteFinished(false);
+        owner.lastWriteFinished(true);
         owner.retry();
 
         List<Mutation> drop = List.of(new Mutation.DropHint(P, KEY, B));
@@ -159,23 +154,6 @@ class MissedPurgeTest {
         assertTrue(store.logEntries.get(2).contains(new Mutation.QuarantinePartition(P, PurgeFence.of(7))));
         assertEquals(3, store.logEntries.size());
         assertEquals(1, store.timesMarkedIncomplete);
-    }
-
-    @Test
-    void a_refused_log_entry_changes_nothing_and_is_retried() {
-        store.holds = true;
-        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
-        owner.hearsOfPurge(PurgeFence.of(7));
-
-        owner.lastWriteFinished(false);
-
-        assertEquals(PurgeFence.NONE, owner.fences.fence(P));
-        assertEquals(PurgeFence.NONE, owner.fences.minimumHintFence(P));
-        assertEquals(1, store.failedQuarantines);
-        owner.retry();
-        assertEquals(2, store.logEntries.size());
-        owner.lastWriteFinished(true);
-        assertEquals(PurgeFence.of(7), owner.fences.fence(P));
     }
 
     @Test

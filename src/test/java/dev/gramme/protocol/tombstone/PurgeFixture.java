@@ -173,10 +173,9 @@ final class PurgeFixture {
             }
         }
 
-        /** The last log entry becomes durable or fails. */
+        /** The last log entry becomes durable. */
         void lastWriteFinished(boolean durable) {
-            ReplicaStatus status = durable ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL;
-            store.writeWaiters.ended(store.writeId(), status, event());
+            store.writeWaiters.persisted(store.writeId(), event());
         }
 
         /** An owner answers all questions for its fences. */

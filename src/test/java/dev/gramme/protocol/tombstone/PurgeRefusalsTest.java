@@ -106,10 +106,8 @@ class PurgeRefusalsTest {
         raise();
         assertThat(member.fences.minimumHintFence(P)).isEqualTo(FENCE);
         raise();
-        member.lastWriteFinished(false);
-        raise();
         assertThat(store.sent).doesNotContain(done(false));
-        assertThat(store.logEntries).hasSize(2);
+        assertThat(store.logEntries).hasSize(1);
 
         member.lastWriteFinished(true);
         raise();

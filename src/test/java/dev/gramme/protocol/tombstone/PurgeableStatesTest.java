@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
@@ -32,8 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which states an owner confirms for a purge. */
 class PurgeableStatesTest {
@@ -83,41 +80,12 @@ class PurgeableStatesTest {
                 .isFalse();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_tombstone_that_is_not_durable_is_not_confirmed(boolean isRefused) {
+    @Test
+    void a_tombstone_that_is_not_durable_is_not_confirmed() {
         nodes.stuckDisk = owner::equals;
-        nodes.refusingDisk = node -> isRefused;
         nodes.deliver(leader, owner, new Message.ReplicaPut(1, KEY, DELETED, null, PurgeFence.NONE));
 
         assertThat(confirms(nodes.held(owner, KEY))).isFalse();
-    }
-
-    @Test
-    void a_tombstone_that_the_disk_has_refused_is_confirmed_once_it_is_written_again() {
-        nodes.refusingDisk = owner::equals;
-        nodes.deliver(leader, owner, new Message.ReplicaPut(1, KEY, DELETED, null, PurgeFence.NONE));
-        assertThat(confirms(DELETED)).isFalse();
-        assertThat(confirms(DELETED)).isFalse();
-
-        nodes.refusingDisk = node -> false;
-
-        assertThat(confirms(DELETED)).isTrue();
-    }
-
-    @Test
-    void tombstones_are_confirmed_again_after_more_refused_writes_than_a_node_can_remember() {
-        nodes.refusingDisk = owner::equals;
-        for (int i = 0; i < 17_000; i++) {
-            nodes.deliver(
-                    leader, owner, new Message.ReplicaPut(1, Key.of("b", "x" + i), DELETED, null, PurgeFence.NONE));
-        }
-        nodes.deliver(leader, owner, new Message.ReplicaPut(1, KEY, DELETED, null, PurgeFence.NONE));
-        assertThat(confirms(DELETED)).isFalse();
-
-        nodes.refusingDisk = node -> false;
-
-        assertThat(confirms(DELETED)).isTrue();
     }
 
     @Test

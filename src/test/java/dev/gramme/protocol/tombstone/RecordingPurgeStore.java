@@ -129,11 +129,6 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
-    public @Nullable WriteId rewrite(int partition, Key key, EventContext event) {
-        return null;
-    }
-
-    @Override
     public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
         return isPurgeable;
     }

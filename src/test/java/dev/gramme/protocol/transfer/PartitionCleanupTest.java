@@ -27,15 +27,12 @@ import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.SettableFences;
 import dev.gramme.protocol.core.WriteId;
-import dev.gramme.protocol.core.WriteWaiter;
-import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.core.replica.StateComparison;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.InMemoryIncompletePartitions;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -61,72 +58,13 @@ class PartitionCleanupTest {
     private long epoch;
 
     @Test
-    void a_refused_drop_is_retried_after_a_pause() {
+    void a_partition_is_dropped_once() {
         settleRing(2);
-        WriteId writeId = tickAndDrop();
-        refuseDrop(writeId);
-        pass(PartitionCleanup.RETRY_MILLIS - 1);
-        assertEquals(1, disk.drops);
-        pass(1);
-        confirmDrop(tickAndDrop());
+        tickAndDrop();
+        settleRing(3);
         pass(3 * PartitionCleanup.RETRY_MILLIS);
-        assertEquals(2, disk.drops);
-        assertEquals(2, disk.actorRenewals, "once for each drop");
-    }
-
-    @Test
-    void a_drop_that_is_refused_after_a_ring_change_is_retried() {
-        settleRing(2);
-        WriteId writeId = tickAndDrop();
-        settleRing(3);
-        pass(PartitionCleanup.RETRY_MILLIS);
-        assertEquals(1, disk.drops, "the first drop is still pending");
-        refuseDrop(writeId);
-        pass(PartitionCleanup.RETRY_MILLIS);
-        tickAndDrop();
-    }
-
-    @Test
-    void a_drop_that_is_refused_just_before_a_ring_change_is_retried() {
-        settleRing(2);
-        refuseDrop(tickAndDrop());
-        settleRing(3);
-        pass(PartitionCleanup.RETRY_MILLIS);
-        tickAndDrop();
-    }
-
-    @Test
-    void a_drop_that_is_refused_during_a_ring_change_waits_for_its_end() {
-        settleRing(2);
-        WriteId writeId = tickAndDrop();
-        beginRingChange(OTHER);
-        refuseDrop(writeId);
-        pass(2 * PartitionCleanup.RETRY_MILLIS);
         assertEquals(1, disk.drops);
-        settleRing(2);
-        tickAndDrop();
-    }
-
-    @Test
-    void a_drop_that_is_pending_during_a_ring_change_and_refused_afterwards_is_retried() {
-        settleRing(2);
-        WriteId writeId = tickAndDrop();
-        beginRingChange(OTHER);
-        settleRing(2);
-        refuseDrop(writeId);
-        pass(PartitionCleanup.RETRY_MILLIS);
-        assertEquals(2, disk.drops);
-    }
-
-    @Test
-    void a_node_that_gains_the_partition_in_the_meantime_keeps_it() {
-        settleRing(2);
-        WriteId writeId = tickAndDrop();
-        cleanup.topologyChanged(Topologies.settled(ring(3, SELF)));
-        refuseDrop(writeId);
-        pass(2 * PartitionCleanup.RETRY_MILLIS);
-        assertEquals(1, disk.drops);
-        assertTrue(disk.holds);
+        assertEquals(1, disk.actorRenewals);
     }
 
     @Test
@@ -292,20 +230,9 @@ class PartitionCleanupTest {
         cleanup.tick(new EventContext(CLUSTER, now(), disk));
     }
 
-    /** Returns the id of the drop. */
-    private WriteId tickAndDrop() {
+    private void tickAndDrop() {
         cleanup.tick(new EventContext(CLUSTER, now(), disk));
         assertFalse(disk.holds);
-        return new WriteId(disk.writeIds);
-    }
-
-    private void refuseDrop(WriteId writeId) {
-        disk.holds = true;
-        disk.writeWaiters.ended(writeId, ReplicaStatus.STORAGE_FULL, new EventContext(CLUSTER, now(), disk));
-    }
-
-    private void confirmDrop(WriteId writeId) {
-        disk.writeWaiters.ended(writeId, ReplicaStatus.OK, new EventContext(CLUSTER, now(), disk));
     }
 
     private Now now() {
@@ -319,7 +246,6 @@ class PartitionCleanupTest {
             return losses;
         }
 
-        final WriteWaiters writeWaiters = new WriteWaiters();
         final InMemoryIncompletePartitions losses = new InMemoryIncompletePartitions();
         boolean holds = true;
         boolean isWritable;
@@ -333,11 +259,6 @@ class PartitionCleanupTest {
             holds = false;
             drops++;
             return new WriteId(++writeIds);
-        }
-
-        @Override
-        public void await(WriteId writeId, WriteWaiter waiter) {
-            writeWaiters.add(writeId, waiter);
         }
 
         @Override

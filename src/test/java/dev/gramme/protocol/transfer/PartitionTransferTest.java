@@ -164,9 +164,9 @@ class PartitionTransferTest extends TransferFixture {
 
     /** Wipes the node's partitions and fills its disk, so that it can't rebuild them. */
     @Test
-    void a_receiver_with_a_full_disk_waits_and_repeats_failed_writes() {
+    void a_receiver_with_a_full_disk_waits_for_room() {
         fill();
-        nodes.refusingDisk = joiningNode::equals;
+        nodes.waitingLog = joiningNode::equals;
         begin();
         nodes.pass(1_000);
         assertTrue(received().isEmpty(), "a partition counts only when it is durable");
@@ -174,7 +174,7 @@ class PartitionTransferTest extends TransferFixture {
         pulls.clear();
         nodes.pass(20_000);
         assertTrue(pulls.isEmpty(), "a full node requests nothing");
-        nodes.refusingDisk = node -> false;
+        nodes.waitingLog = node -> false;
         nodes.disks.get(joiningNode).writable = true;
         nodes.pass(20_000);
         assertHoldsAll();

@@ -73,18 +73,13 @@ class UnusablePagesTest extends TransferFixture {
         assertAsksAgain();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_missing_key_that_could_not_be_stored_is_requested_again(boolean isRefusedByLog) {
+    @Test
+    void a_missing_key_that_could_not_be_stored_is_requested_again() {
         start(true);
         answer(ReplicaStatus.OK, VersionSet.EMPTY);
-        disk.broken = !isRefusedByLog;
-        nodes.refusingDisk = node -> isRefusedByLog;
+        disk.broken = true;
         answer(ReplicaStatus.OK, VALUE);
         disk.broken = false;
-        if (isRefusedByLog) {
-            answer(ReplicaStatus.OK, VersionSet.EMPTY);
-        }
 
         assertThat(pulls.getLast().message()).extracting("keys").isEqualTo(List.of(key));
     }

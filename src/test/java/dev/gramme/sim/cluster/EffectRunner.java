@@ -420,17 +420,13 @@ final class EffectRunner {
         recordDiscardedOutsideRing(persist.mutations(), process.topologyOf(loop).settled());
         HintExpiries.in(persist.mutations(), node, process.topologyOf(loop))
                 .forEach(cluster.history().losses()::recordExpiredHint);
-        boolean accepted = node.disk()
+        node.disk()
                 .append(
                         persist.mutations(),
                         () -> process.post(loop, new DataEvent.Persisted(persist.writeId())),
-                        () -> {
-                            process.post(loop, new DataEvent.PersistFailed(persist.writeId(), false));
-                            cluster.timeline()
-                                    .after(NodeProcess.QUEUEING_NANOS * 2, () -> node.run(process, node::crash));
-                        });
-        if (!accepted) {
-            process.post(loop, new DataEvent.PersistFailed(persist.writeId(), true));
+                        () -> cluster.timeline()
+                                .after(NodeProcess.QUEUEING_NANOS * 2, () -> node.run(process, node::crash)));
+        if (node.disk().isFull()) {
             process.selfChanged();
         }
     }

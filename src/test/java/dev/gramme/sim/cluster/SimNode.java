@@ -431,7 +431,7 @@ public final class SimNode implements SimNetwork.Host {
         }
     }
 
-    /** Fills the disk up to its reserve, or to the last byte, which the node learns when a write fails. */
+    /** Fills the disk up to its reserve, or to the last byte, which the node learns from its next write. */
     public void fillDisk() {
         if (process != null && reserveDice.chance(0.5)) {
             fillDiskUpToReserve();

@@ -19,24 +19,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One node's disk: a commit log. An entry is visible as soon as it is appended. It is durable when an fsync has ended
  * that began after the append.
  *
- * <p>A crash keeps a prefix of the entries that were not yet fsynced, and never an entry without those before it. An
- * entry that a full disk refused stays visible until the process ends, but no node acknowledges it.
+ * <p>A crash keeps a prefix of the entries that were not yet fsynced, and never an entry without those before it. On a
+ * full disk, entries wait until there is room, and a crash keeps none of them.
  */
 public final class SimDisk {
     private static final long UNSYNCED_ACKNOWLEDGEMENT_NANOS = 50 * Timeline.MICRO;
     private static final long LAG_NANOS = 40 * Timeline.MILLI;
-    private static final long CHECKPOINT_NANOS = 2 * Timeline.SECOND;
 
     private record Appended(List<Mutation> mutations, Runnable durable, Runnable broken) {}
 
@@ -46,6 +44,9 @@ public final class SimDisk {
     private final boolean acknowledgesBeforeFsync;
     private final Consumer<DiskContents> dataLossListener;
     private final Deque<Appended> unsynced = new ArrayDeque<>();
+    /** The entries that follow those, for which the disk has no room. */
+    private final Deque<Appended> waiting = new ArrayDeque<>();
+
     private DiskContents durable = new DiskContents();
     private DiskContents visible = new DiskContents();
     private DiskContents snapshot = new DiskContents();
@@ -61,12 +62,6 @@ public final class SimDisk {
     private final SimReadErrors readErrors = new SimReadErrors();
     private SimIncompletePartitions incompletePartitions = new SimIncompletePartitions();
     private SimIncompletePartitions snapshotIncompletePartitions = new SimIncompletePartitions();
-    /**
-     * Partitions with hint changes that the full disk refused. After a crash their hints may differ from the visible
-     * ones.
-     */
-    private final SortedSet<Integer> refusedHints = new TreeSet<>();
-
     private final Map<Integer, Integer> generations = new HashMap<>();
     private boolean fsyncing;
     private boolean full;
@@ -141,8 +136,7 @@ public final class SimDisk {
      * its fsync. Their states are still durable, but the node has given them up.
      */
     public Holdings keptStates(IntPredicate partitions) {
-        List<Integer> quarantined = unsynced.stream()
-                .flatMap(entry -> entry.mutations.stream())
+        List<Integer> quarantined = notDurable()
                 .filter(Mutation.QuarantinePartition.class::isInstance)
                 .map(Mutation::partition)
                 .toList();
@@ -195,8 +189,7 @@ public final class SimDisk {
     /** Returns whether there is room for a file transfer, and no replay of the log could drop it. */
     public boolean canInstall(int partition) {
         return !full
-                && unsynced.stream()
-                        .flatMap(appended -> appended.mutations().stream())
+                && notDurable()
                         .filter(mutation -> mutation.partition() == partition)
                         .noneMatch(mutation -> mutation instanceof Mutation.DropPartition
                                 || mutation instanceof Mutation.QuarantinePartition);
@@ -232,8 +225,7 @@ public final class SimDisk {
         nextGeneration(partition);
         durable.apply(new Mutation.QuarantinePartition(partition));
         visible.apply(new Mutation.QuarantinePartition(partition));
-        unsynced.stream()
-                .flatMap(appended -> appended.mutations().stream())
+        notDurable()
                 .filter(mutation -> mutation instanceof Mutation.SetState set && set.partition() == partition)
                 .forEach(visible::apply);
         changedWithoutLog();
@@ -245,12 +237,12 @@ public final class SimDisk {
         return incompletePartitions;
     }
 
-    /** Returns whether the node knows that the disk is full. It may learn this from a write that fails. */
+    /** Returns whether the node knows that the disk is full. It may learn this from a write that must wait. */
     public boolean isKnownFull() {
         return knownFull;
     }
 
-    /** Returns whether a write would fail now. */
+    /** Returns whether a write would have to wait for room. */
     public boolean isFull() {
         return full;
     }
@@ -267,29 +259,29 @@ public final class SimDisk {
     public void free() {
         full = false;
         knownFull = false;
-        inThisBoot(CHECKPOINT_NANOS, this::checkpoint);
+        while (!waiting.isEmpty()) {
+            write(waiting.remove());
+        }
     }
 
-    /** Writes the refused entries to the disk once there is space again. The node is not told. */
-    private void checkpoint() {
-        if (full || !unsynced.isEmpty()) {
-            inThisBoot(CHECKPOINT_NANOS, this::checkpoint);
-        } else {
-            durable = visible.copy();
-            refusedHints.clear();
-        }
+    private Stream<Mutation> notDurable() {
+        return Stream.concat(unsynced.stream(), waiting.stream()).flatMap(entry -> entry.mutations().stream());
     }
 
     /** Returns whether a crash could bring back hints of this partition that are no longer visible. */
     public boolean mayBringBackHints(int partition) {
-        for (Appended appended : unsynced) {
+        return dropsHint(unsynced, partition) || dropsHint(waiting, partition);
+    }
+
+    private static boolean dropsHint(Deque<Appended> entries, int partition) {
+        for (Appended appended : entries) {
             for (Mutation mutation : appended.mutations()) {
                 if (mutation instanceof Mutation.DropHint drop && drop.partition() == partition) {
                     return true;
                 }
             }
         }
-        return refusedHints.contains(partition);
+        return false;
     }
 
     /** Makes the next fsync fail. Its entries are not durable, and the node must stop. */
@@ -361,57 +353,39 @@ public final class SimDisk {
      *
      * @param durable runs when the entry is durable, or at durability {@code interval} shortly after the append
      * @param broken runs if the fsync fails
-     * @return false if the disk is full
      */
-    public boolean append(List<Mutation> mutations, Runnable durable, Runnable broken) {
-        List<Mutation> nowVisible = full ? visibleOfRefused(mutations) : mutations;
-        nowVisible.forEach(visible::apply);
-        nowVisible.forEach(corruptStates::apply);
+    public void append(List<Mutation> mutations, Runnable durable, Runnable broken) {
+        mutations.forEach(visible::apply);
+        mutations.forEach(corruptStates::apply);
         if (recording != null) {
-            recording.appended(nowVisible);
+            recording.appended(mutations);
         }
-        for (Mutation mutation : nowVisible) {
+        for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.DropPartition || mutation instanceof Mutation.QuarantinePartition) {
                 nextGeneration(mutation.partition());
                 readErrors.removeBadSector(mutation.partition());
             }
         }
+        Appended entry = new Appended(mutations, durable, broken);
         if (full) {
             knownFull = true;
-            for (Mutation mutation : mutations) {
-                if (mutation instanceof Mutation.SetHint || mutation instanceof Mutation.DropHint) {
-                    refusedHints.add(mutation.partition());
-                }
-            }
-            return false;
+            waiting.add(entry);
+        } else {
+            write(entry);
         }
-        boolean acknowledgesEarly =
-                (intervalNanos > 0 && !Mutation.mustBeFsynced(mutations)) || acknowledgesBeforeFsync;
-        unsynced.add(new Appended(mutations, acknowledgesEarly ? () -> {} : durable, broken));
-        if (acknowledgesEarly) {
-            inThisBoot(UNSYNCED_ACKNOWLEDGEMENT_NANOS, durable);
+    }
+
+    private void write(Appended entry) {
+        if ((intervalNanos > 0 && !Mutation.mustBeFsynced(entry.mutations)) || acknowledgesBeforeFsync) {
+            unsynced.add(new Appended(entry.mutations, () -> {}, entry.broken));
+            inThisBoot(UNSYNCED_ACKNOWLEDGEMENT_NANOS, entry.durable);
+        } else {
+            unsynced.add(entry);
         }
         if (!fsyncing) {
             fsyncing = true;
             inThisBoot(intervalNanos, this::fsync);
         }
-        return true;
-    }
-
-    /**
-     * Returns the refused mutations that stay visible: all before the first one that sets a partition aside. The real
-     * store undoes that one and those after it.
-     */
-    private static List<Mutation> visibleOfRefused(List<Mutation> refused) {
-        List<Mutation> stillVisible = new ArrayList<>();
-        boolean isQuarantined = false;
-        for (Mutation mutation : refused) {
-            isQuarantined |= mutation instanceof Mutation.QuarantinePartition;
-            if (!isQuarantined) {
-                stillVisible.add(mutation);
-            }
-        }
-        return stillVisible;
     }
 
     /** Returns how long an fsync takes that begins now. */
@@ -582,7 +556,7 @@ public final class SimDisk {
     private void reopen() {
         readErrors.processEnded();
         unsynced.clear();
-        refusedHints.clear();
+        waiting.clear();
         fsyncing = false;
         breaksAtNextFsync = false;
         DiskContents before = visible;

@@ -24,7 +24,6 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.BackupRestore;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -278,10 +277,10 @@ public final class RestoreOperation {
         }
         page.openParts += writeIds.size();
         page.writes = writeIds.size();
-        writeIds.forEach(writeId -> context.out().await(writeId, (ended, status, at) -> {
+        writeIds.forEach(writeId -> context.out().await(writeId, (ended, at) -> {
             page.writes--;
             mergeRest(page);
-            page.partEnded(outcomeOf(status));
+            page.partEnded(RestoreOutcome.RESTORED);
         }));
         mergeRest(page);
         return RestoreOutcome.RESTORED;
@@ -310,14 +309,6 @@ public final class RestoreOperation {
     private static boolean isWritten(Message.KeyState keyState) {
         return keyState.state().siblings().stream()
                 .anyMatch(version -> !version.dot().equals(Register.NEVER_WRITTEN));
-    }
-
-    private static RestoreOutcome outcomeOf(ReplicaStatus status) {
-        return switch (status) {
-            case OK -> RestoreOutcome.RESTORED;
-            case STORAGE_FULL -> new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node is full");
-            default -> new RestoreOutcome(Failure.STORAGE_BROKEN, "the disk of this node failed");
-        };
     }
 
     private void enqueue(Page page, Message.KeyState keyState, Step step) {

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods run on the key's data loop, one at a time. Each event must end with
  * {@code operations().stepped(this)}, which sets the timer or removes the finished operation. The caller does that for
- * the callbacks of {@link Operation}; {@link #begin} and {@link #writeEnded} must do it themselves.
+ * the callbacks of {@link Operation}; {@link #begin} and {@link #persisted} must do it themselves.
  */
 public final class PutOperation extends Operation implements WriteWaiter {
     private final PutRequest request;
@@ -72,8 +72,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
     private final VersionSender sender;
     private final PutDecision decision;
 
-    /** How this node's write of the new version has ended; null until then. */
-    private @Nullable ReplicaStatus ownStatus;
+    private boolean isOwnWriteDurable;
 
     /** All records of the put's batch; empty if it came alone. */
     private final List<Key> batch;
@@ -181,9 +180,10 @@ public final class PutOperation extends Operation implements WriteWaiter {
         context.hedging().earn();
         for (WriteAttempt attempt : attempts) {
             if (attempt.node.equals(self)) {
-                // The write in start() has covered this attempt, so writeEnded() settles it.
+                // The write in start() has covered this attempt, so persisted() settles it.
                 attempt.writeId = version.writeId();
                 attempt.state = State.WAITING;
+                attempt.dueNanos = event.nanosIn(context.limits().replicaTimeoutMillis());
             } else {
                 // A node may be asked once for each owner. Only its first request can use this operation's id.
                 sender.ask(attempt, attempt == plan.firstAt(attempt.node), event);
@@ -212,29 +212,21 @@ public final class PutOperation extends Operation implements WriteWaiter {
         answerIfDecided(event);
     }
 
-    /** Called when a write of this node, the version or a later hint, is durable or has failed. */
+    /** Called when a write of this node, the version or a later hint, is durable. */
     @Override
-    public void writeEnded(WriteId writeId, ReplicaStatus status, EventContext event) {
-        if (writeId.equals(version.writeId())) {
-            // A hint may wait for the same write, which is then reported twice. It leaves the backlog once.
-            if (ownStatus == null) {
-                context.ownWrites().ended();
-            }
-            ownStatus = status;
+    public void persisted(WriteId writeId, EventContext event) {
+        // A hint may wait for the same write, which is then reported twice. It leaves the backlog once.
+        if (writeId.equals(version.writeId()) && !isOwnWriteDurable) {
+            isOwnWriteDurable = true;
+            context.ownWrites().ended();
         }
-        // A hint here may be just a reference to this node's own replica, so it counts only if that replica is stored.
-        boolean isDurable = status == ReplicaStatus.OK && ownStatus == ReplicaStatus.OK;
+        // A hint may be just a reference to this node's own replica. The log is ordered, so that is durable too.
         for (WriteAttempt attempt : attempts) {
             if (writeId.equals(attempt.writeId)) {
-                attempt.state = isDurable ? State.STORED : State.REFUSED;
+                attempt.state = State.STORED;
             }
         }
-        if (isDurable) {
-            // Nothing has failed, so the plan needs no further node.
-            answerIfDecided(event);
-        } else if (!isPastDeadline) {
-            step(event);
-        }
+        answerIfDecided(event);
         context.operations().stepped(this);
     }
 
@@ -337,7 +329,9 @@ public final class PutOperation extends Operation implements WriteWaiter {
             if (event.nanos() < dueNanos(attempt)) {
                 continue;
             }
-            if (attempt.state == State.WAITING) {
+            if (attempt.node.equals(self)) {
+                ownWriteIsOverdue(attempt);
+            } else if (attempt.state == State.WAITING) {
                 sender.timedOut(attempt, plan, isAnswered, event);
             } else if (context.latency().hasRoom(attempt.node)) {
                 // The attempt is NOT_YET. Its retry is LATE from the start, so that the plan does not rely on it.
@@ -348,6 +342,14 @@ public final class PutOperation extends Operation implements WriteWaiter {
             }
         }
         step(event);
+    }
+
+    /** If the disk has filled since the put was admitted, the write may wait long, so a fallback takes its place. */
+    private void ownWriteIsOverdue(WriteAttempt attempt) {
+        attempt.dueNanos = NEVER;
+        if (!context.local().takesDeletes()) {
+            attempt.state = State.LATE;
+        }
     }
 
     /**
@@ -436,7 +438,7 @@ public final class PutOperation extends Operation implements WriteWaiter {
     }
 
     /**
-     * Whether {@link #writeEnded} may block on the disk, in which case it must not run on an event loop thread. That is
+     * Whether {@link #persisted} may block on the disk, in which case it must not run on an event loop thread. That is
      * so if the answer starts queued changes of the document, because they read its state.
      */
     @Override

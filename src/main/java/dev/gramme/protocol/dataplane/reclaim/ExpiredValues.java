@@ -23,7 +23,6 @@ import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.reads.PolledPage;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.core.report.MetricEvent;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.replica.ReplicaStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -244,15 +243,11 @@ public final class ExpiredValues {
             WriteId writeId = out.persist(stubs);
             writes.add(writeId);
             isWriting = true;
-            out.await(writeId, (ended, status, at) -> {
+            out.await(writeId, (ended, at) -> {
                 writes.remove(writeId);
                 isWriting = false;
-                if (status == ReplicaStatus.OK) {
-                    stubs.forEach(stub -> at.out().count(MetricEvent.VALUE_RECLAIMED));
-                    pace.reclaimed(stubs.size(), at.nanos());
-                } else {
-                    isAtEnd = true;
-                }
+                stubs.forEach(stub -> at.out().count(MetricEvent.VALUE_RECLAIMED));
+                pace.reclaimed(stubs.size(), at.nanos());
             });
         }
     }

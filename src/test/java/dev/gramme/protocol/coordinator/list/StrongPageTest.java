@@ -78,12 +78,10 @@ class StrongPageTest {
         assertThat(gets()).isOne();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void a_value_that_only_one_owner_has_fsynced_is_not_shown(boolean hasFailed) {
+    @Test
+    void a_value_that_only_one_owner_has_fsynced_is_not_shown() {
         Predicate<NodeId> others = node -> !node.equals(owner);
         cluster.stuckDisk = others;
-        cluster.refusingDisk = others.and(node -> hasFailed);
         write(key, "new");
 
         assertThat(cluster.list(owner, page)).isInstanceOf(ListOutcome.Failed.class);

@@ -20,26 +20,26 @@ class DurablePutsTest {
     private final NodeId asked = three.owners(KEY).getFirst();
     private final NodeId silent = three.owners(KEY).getLast();
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_coordinator_whose_log_has_refused_the_version_does_not_count_itself(boolean recovers) {
+    @Test
+    void a_coordinator_whose_log_waits_for_room_does_not_count_itself() {
         three.silentlyDown(silent);
-        three.refusingDisk = asked::equals;
+        three.waitingLog = asked::equals;
         long put = send(three, asked, 2, 600);
 
-        three.refusingDisk = node -> !recovers && node.equals(asked);
         three.sleep(610);
 
         assertThat(three.puts.get(put)).isInstanceOf(PutOutcome.Indeterminate.class);
     }
 
     @Test
-    void a_fallback_takes_the_place_of_a_coordinator_whose_log_has_refused_the_version() {
+    void a_fallback_takes_the_place_of_a_coordinator_whose_log_waits_for_room() {
         MiniCluster two = new MiniCluster(2, 1);
         NodeId owner = two.owners(KEY).getFirst();
-        two.refusingDisk = owner::equals;
+        two.waitingLog = owner::equals;
 
         long put = send(two, owner, 1, 600);
+        two.disks.get(owner).writable = false;
+        two.sleep(500);
 
         assertThat(two.puts.get(put)).isInstanceOf(PutOutcome.Written.class);
         assertThat(two.disks.get(two.nonOwner(KEY)).hint(KEY, owner)).isNotNull();

@@ -82,16 +82,4 @@ class PutsWithFullDisksTest {
         return assertInstanceOf(PutOutcome.Failed.class, cluster.put(at, command))
                 .failure();
     }
-
-    @Test
-    void writes_that_the_log_refuses_do_not_enlarge_the_context() {
-        MiniCluster three = new MiniCluster(3, 3);
-        NodeId first = three.ids.get(0);
-        three.refusingDisk = first::equals;
-        CausalContext seen = CausalContext.EMPTY;
-        for (int i = 0; i < 20; i++) {
-            seen = three.put(first, KEY, seen, "v" + i).context();
-        }
-        assertEquals(1, three.held(three.ids.get(1), KEY).context().size());
-    }
 }
