@@ -3,6 +3,8 @@ package dev.gramme.protocol.antientropy;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.TreeReply;
@@ -24,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class DifferenceSearch {
     /** Leaves whose keys are requested at a time. */
-    static final int LEAVES_PER_MESSAGE = 64;
+    static final Knob LEAVES_PER_MESSAGE = new Knob("leaves in a request", 64, 1);
     /** Keys in one answer about leaves, and so about the most differences that are in memory. */
-    static final int KEYS_PER_MESSAGE = 1_024;
+    static final Knob KEYS_PER_MESSAGE = new Knob("keys in an answer about leaves", 1_024, 1);
 
     /** If this node lacks most keys of an answer, and at least so many, it fetches the next leaves whole. */
-    private static final int MIN_MISSING_KEYS = 64;
+    private static final Knob MIN_MISSING_KEYS = new Knob("missing keys before leaves are copied", 64, 1);
 
     /** The most leaves that are fetched whole because of one such answer. */
     private static final int LEAVES_PER_COPY = 512;
@@ -39,6 +41,7 @@ final class DifferenceSearch {
     private final MerkleTrees merkleTrees;
     private final RepairFetches fetches;
     private final RepairWrites repairWrites;
+    private final Knobs knobs;
     private final TreeDiff treeDiff = new TreeDiff();
     private final MissingLeaves missingLeaves = new MissingLeaves();
     /** The differing leaves whose keys are still to be compared, in ascending order. */
@@ -61,12 +64,14 @@ final class DifferenceSearch {
             @Nullable String bucket,
             MerkleTrees merkleTrees,
             RepairFetches fetches,
-            RepairWrites repairWrites) {
+            RepairWrites repairWrites,
+            Knobs knobs) {
         this.partition = partition;
         this.bucket = bucket;
         this.merkleTrees = merkleTrees;
         this.fetches = fetches;
         this.repairWrites = repairWrites;
+        this.knobs = knobs;
     }
 
     /** The number of keys that were compared. */
@@ -93,8 +98,9 @@ final class DifferenceSearch {
             return new RepairRequest.LeafStates(id, partition, ring, missingLeaves.next(), missingLeaves.after());
         }
         if (!leaves.isEmpty()) {
-            List<Integer> next = leaves.stream().limit(LEAVES_PER_MESSAGE).toList();
-            return new RepairRequest.LeafKeys(id, partition, ring, next, after, KEYS_PER_MESSAGE);
+            List<Integer> next =
+                    leaves.stream().limit(knobs.of(LEAVES_PER_MESSAGE)).toList();
+            return new RepairRequest.LeafKeys(id, partition, ring, next, after, knobs.of(KEYS_PER_MESSAGE));
         }
         return null;
     }
@@ -128,13 +134,14 @@ final class DifferenceSearch {
     Supplier<List<Message.Leaf>> ownLeaves(TreeReply.LeafDigests reply) {
         List<Integer> wanted = leaves.stream().limit(reply.leaves().size()).toList();
         Key afterInFirst = after;
+        int maxKeys = knobs.of(KEYS_PER_MESSAGE);
         return () -> {
             List<Message.Leaf> own = new ArrayList<>();
             int keys = 0;
             // This node may hold far more keys in these leaves than the peer. To bound the memory, stop early: the next
             // question asks about the remaining leaves again.
-            for (int i = 0; i < wanted.size() && keys < 2 * KEYS_PER_MESSAGE; i++) {
-                own.add(merkleTrees.keys(partition, wanted.get(i), i == 0 ? afterInFirst : null, KEYS_PER_MESSAGE));
+            for (int i = 0; i < wanted.size() && keys < 2 * maxKeys; i++) {
+                own.add(merkleTrees.keys(partition, wanted.get(i), i == 0 ? afterInFirst : null, maxKeys));
                 keys += own.getLast().entries().size();
             }
             return own;
@@ -146,7 +153,7 @@ final class DifferenceSearch {
         long comparedBefore = compared;
         boolean isUseful = compareEach(reply, own);
         long missing = fetches.remainingAbsentHere();
-        if (bucket == null && missing >= MIN_MISSING_KEYS && 2 * missing > compared - comparedBefore) {
+        if (bucket == null && missing >= knobs.of(MIN_MISSING_KEYS) && 2 * missing > compared - comparedBefore) {
             copyNextLeaves();
         }
         return isUseful;
@@ -181,7 +188,7 @@ final class DifferenceSearch {
             // An empty list that is not complete says nothing about the leaf. Comparing it would take all of this
             // node's keys there for missing at the peer.
             boolean isNothing = theirs.entries().isEmpty() && !theirs.complete();
-            if (isNothing || fetches.remaining() >= KEYS_PER_MESSAGE) {
+            if (isNothing || fetches.remaining() >= knobs.of(KEYS_PER_MESSAGE)) {
                 return isUseful;
             }
             LeafComparison comparison = LeafComparison.of(own.get(i), theirs);

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteId;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Exchange {
     /** Keys whose states are requested at a time. The peer limits the bytes that it sends. */
-    static final int STATES_PER_MESSAGE = 256;
+    static final Knob STATES_PER_MESSAGE = new Knob("states in a repair request", 256, 1);
     /** How long a peer may take to answer. It reads from its disk. */
     public static final int TIMEOUT_MILLIS = 5_000;
     /** How often a step is tried. */
@@ -116,7 +117,7 @@ public final class Exchange {
             WriteWaiter waiter,
             PendingRequests pendingRequests,
             Requester requester,
-            long nowNanos) {
+            EventContext event) {
         this.partitionPeer = partitionPeer;
         this.loss = loss;
         this.ring = ring;
@@ -129,8 +130,14 @@ public final class Exchange {
         this.requester = requester;
         this.fetches = new RepairFetches(partitionPeer.partition(), ownedStates, ownWrites);
         this.repairWrites = new RepairWrites(partitionPeer, ownedStates, requests, requester);
-        this.search = new DifferenceSearch(partitionPeer.partition(), bucket, merkleTrees, fetches, repairWrites);
-        this.beganNanos = nowNanos;
+        this.search = new DifferenceSearch(
+                partitionPeer.partition(),
+                bucket,
+                merkleTrees,
+                fetches,
+                repairWrites,
+                event.cluster().knobs());
+        this.beganNanos = event.nanos();
     }
 
     boolean isOver() {
@@ -253,7 +260,7 @@ public final class Exchange {
         if (fetches.remaining() == 0) {
             return search.nextRequest(id, ring, event);
         }
-        List<Key> keys = fetches.nextKeys();
+        List<Key> keys = fetches.nextKeys(event.knob(STATES_PER_MESSAGE));
         return new RepairRequest.RepairStates(id, partitionPeer.partition(), ring, keys);
     }
 

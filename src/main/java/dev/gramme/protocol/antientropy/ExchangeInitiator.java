@@ -288,7 +288,7 @@ public final class ExchangeInitiator {
                 this::persisted,
                 requests,
                 new Replies(partitionPeer),
-                event.nanos());
+                event);
         if (!mayBegin(partitionPeer, now.topology())) {
             exchange.end(ExchangeStatus.REFUSED);
         } else if (!isReadable) {

@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.background.BackgroundBudget;
@@ -34,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExchangeResponder {
     /** About the most bytes of states in one answer. */
-    static final int MAX_PAGE_BYTES = 1 << 20;
+    static final Knob MAX_PAGE_BYTES = new Knob("page of repaired states", 1 << 20, 128);
 
     /** The same in an answer about whole leaves, in which each key counts as 1 KiB or more. */
     static final int MAX_LEAF_PAGE_BYTES = 512 << 10;
@@ -107,7 +108,7 @@ public final class ExchangeResponder {
         }
         int partition = request.partition();
         int partitions = event.cluster().view().topology().settled().partitions();
-        int maxBytes = budgetOf(request).sliceBytes(MAX_PAGE_BYTES);
+        int maxBytes = budgetOf(request).sliceBytes(event.knob(MAX_PAGE_BYTES));
         PurgeFences fences = event.cluster().purgeFences();
         // A purge may happen while the page is read. With that purge's fence, the peer would accept states from before
         // it, so take the fence first.
@@ -217,9 +218,10 @@ public final class ExchangeResponder {
 
     private Message digests(RepairRequest.LeafKeys m) {
         List<Message.Leaf> leaves = new ArrayList<>();
-        int left = Math.clamp(m.maxKeys(), 1, DifferenceSearch.KEYS_PER_MESSAGE);
+        int left = Math.clamp(m.maxKeys(), 1, DifferenceSearch.KEYS_PER_MESSAGE.usual());
         Key after = m.after();
-        for (int leaf : m.leaves().subList(0, Math.min(m.leaves().size(), DifferenceSearch.LEAVES_PER_MESSAGE))) {
+        for (int leaf :
+                m.leaves().subList(0, Math.min(m.leaves().size(), DifferenceSearch.LEAVES_PER_MESSAGE.usual()))) {
             if (left == 0 || leaf >= MerkleTree.LEAVES) {
                 break;
             }
@@ -233,7 +235,7 @@ public final class ExchangeResponder {
     }
 
     private OwnedStates.Page states(RepairRequest.RepairStates m, int maxBytes) {
-        List<Key> keys = m.keys().subList(0, Math.min(m.keys().size(), Exchange.STATES_PER_MESSAGE));
+        List<Key> keys = m.keys().subList(0, Math.min(m.keys().size(), Exchange.STATES_PER_MESSAGE.usual()));
         OwnedStates.Page page = readable(m, ownedStates.pageOf(m.partition(), keys, maxBytes));
         return new OwnedStates.Page(
                 page.entries(), page.complete() && keys.size() == m.keys().size());

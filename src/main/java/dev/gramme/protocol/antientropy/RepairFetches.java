@@ -68,8 +68,8 @@ final class RepairFetches {
                 .count();
     }
 
-    List<Key> nextKeys() {
-        return toFetch.keySet().stream().limit(Exchange.STATES_PER_MESSAGE).toList();
+    List<Key> nextKeys(int maxKeys) {
+        return toFetch.keySet().stream().limit(maxKeys).toList();
     }
 
     /** The number of states that were merged. */

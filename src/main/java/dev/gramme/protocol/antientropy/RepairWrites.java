@@ -6,6 +6,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.pending.PendingRequests;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * as ordinary replica writes: a few at a time, and each one again until it is acknowledged.
  */
 final class RepairWrites {
-    static final int MAX_UNANSWERED = 32;
+    static final Knob MAX_UNANSWERED = new Knob("unanswered repair writes", 32, 1);
 
     /** @param peerDigest digest of the state that the peer held; 0 for none */
     private record Write(Key key, long peerDigest) {}
@@ -105,7 +106,12 @@ final class RepairWrites {
 
     /** Loads the states for the next {@link #send}. Ask again until this returns true. */
     boolean areNextInMemory(EventContext event) {
-        return load.poll(waiting.stream().limit(MAX_UNANSWERED).map(Write::key).toList(), event);
+        return load.poll(
+                waiting.stream()
+                        .limit(event.knob(MAX_UNANSWERED))
+                        .map(Write::key)
+                        .toList(),
+                event);
     }
 
     /**
@@ -115,7 +121,7 @@ final class RepairWrites {
      */
     boolean send(EventContext event) {
         isAnswering = false;
-        while (!waiting.isEmpty() && sent.size() < MAX_UNANSWERED && requests.hasRoom()) {
+        while (!waiting.isEmpty() && sent.size() < event.knob(MAX_UNANSWERED) && requests.hasRoom()) {
             Write write = waiting.remove();
             VersionSet state = ownedStates.ownState(partitionPeer.partition(), write.key());
             if (state == null) {

@@ -10,6 +10,7 @@ import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.DiskReads;
@@ -40,7 +41,7 @@ import java.util.function.Supplier;
  */
 public final class BackupReader {
     /** The approximate size of the states in one page; a single state may be larger. */
-    static final int PAGE_BYTES = 256 << 10;
+    static final Knob PAGE_BYTES = new Knob("page of a backup", 256 << 10, 512);
     /** The cost of a key in addition to its state, as the size of a state with the same cost. */
     private static final int KEY_COST_BYTES = 128;
 
@@ -130,7 +131,7 @@ public final class BackupReader {
             case STATES, SNAPSHOT, DIGESTS -> {
                 // The page is at least as new as the purge fence at the moment when its read begins.
                 PurgeFence fence = clusterState.purgeFences().fence(partition);
-                int mostBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
+                int mostBytes = backgroundBudget.sliceBytes(context.knob(PAGE_BYTES));
                 reads.readPage(
                         partition,
                         BackgroundWork.BACKUP,
@@ -155,7 +156,8 @@ public final class BackupReader {
                 HintScan scan =
                         new HintScan(hints, partition, key -> store.read(partition, key), ring.owns(self, partition));
                 reply.accept(
-                        () -> answer(partition, scan.page(asked.after(), HintScan.PAGE_BYTES), fence, context),
+                        () -> answer(
+                                partition, scan.page(asked.after(), context.knob(HintScan.PAGE_BYTES)), fence, context),
                         context);
             }
         }

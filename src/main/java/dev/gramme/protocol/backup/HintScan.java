@@ -6,6 +6,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param isOwner whether the backup reads those states anyway, so that such pointers can be left out
  */
 public record HintScan(Hints hints, int partition, Function<Key, VersionSet> ownStates, boolean isOwner) {
-    static final int PAGE_BYTES = 1 << 20;
+    static final Knob PAGE_BYTES = new Knob("page of hints in a backup", 1 << 20, 128);
 
     /** Bounds the work for a page that has little but pointers. */
     static final int MAX_KEYS = 8_192;

@@ -3,6 +3,7 @@ package dev.gramme.protocol.changes;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 
@@ -16,11 +17,13 @@ final class Backpressure {
     /** Writers are several times as fast as a publisher, so this delay already stands for seconds of backlog. */
     private static final int MAX_DELAY_MILLIS = 1_000;
 
+    private static final Knob MAX_DELAY = new Knob("delay before writers are paced", MAX_DELAY_MILLIS, 20);
+
     /** Across data centres, so many round trips are added to the delay that is tolerated. */
     private static final int ROUND_TRIPS = 20;
 
     /** If fewer keys wait and all fit into a page, a delay comes from a fault, which throttling would not cure. */
-    private static final int MANY_KEYS = 128;
+    private static final Knob MANY_KEYS = new Knob("waiting keys before writers are paced", 128, 1);
 
     /** How long a publisher that has died may still slow writers down. */
     private static final int MAX_PACE_MILLIS = 5_000;
@@ -45,9 +48,10 @@ final class Backpressure {
         boolean wasBehind = isBehind;
         // Writers get their permits from published changes, so throttling after an empty page would stop them.
         isBehind = published > 0
-                && (isContended || waiting.size() >= MANY_KEYS)
+                && (isContended || waiting.size() >= node.knobs().of(MANY_KEYS))
                 && delayMillis
-                        > MAX_DELAY_MILLIS + (long) ROUND_TRIPS * view.sites().roundTripMillis();
+                        > node.knobs().of(MAX_DELAY)
+                                + (long) ROUND_TRIPS * view.sites().roundTripMillis();
         if (!isBehind && !wasBehind) {
             return;
         }

@@ -14,6 +14,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.client.LocalClient;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -91,6 +92,10 @@ public final class ChangeStreams {
 
         /** Sends a message, also to this node. It may be lost. */
         void send(NodeId to, Message message);
+
+        default Knobs knobs() {
+            return Knobs.USUAL;
+        }
     }
 
     /**

@@ -7,6 +7,8 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
@@ -33,9 +35,9 @@ public final class Flushes {
     private static final int MAX_FLUSHES = 256;
 
     /** A flush looks for further notices only while it waits for fewer than these. */
-    private static final int MAX_AWAITED = 1_024;
+    private static final Knob MAX_AWAITED = new Knob("notices that a flush awaits", 1_024, 1);
 
-    private static final int PAGE = 128;
+    private static final Knob PAGE = new Knob("page of a flush", 128, 1);
 
     /** The most entries of the outbox that all flushes together read in one tick. */
     private static final int MAX_READS_PER_TICK = 1_024;
@@ -157,7 +159,7 @@ public final class Flushes {
     /** Returns whether the flush has been answered. */
     private boolean advance(Flush flush, EventContext event) {
         try {
-            search(flush);
+            search(flush, event.cluster().knobs());
             dropDelivered(flush);
             if (!flush.unsearched.isEmpty() || !flush.awaited.isEmpty()) {
                 return false;
@@ -178,17 +180,17 @@ public final class Flushes {
         return true;
     }
 
-    private void search(Flush flush) {
-        while (!flush.unsearched.isEmpty() && flush.awaited.size() < MAX_AWAITED && readsLeft > 0) {
+    private void search(Flush flush, Knobs knobs) {
+        while (!flush.unsearched.isEmpty() && flush.awaited.size() < knobs.of(MAX_AWAITED) && readsLeft > 0) {
             int partition = flush.unsearched.element();
-            List<Key> entries = outbox.list(partition, flush.searchedEntry, PAGE);
+            List<Key> entries = outbox.list(partition, flush.searchedEntry, knobs.of(PAGE));
             readsLeft -= entries.size();
             for (Key entry : entries) {
                 if (Notice.isDueFor(entry, flush.request.shard().bucket())) {
                     flush.awaited.put(entry, partition);
                 }
             }
-            flush.searchedEntry = entries.size() < PAGE ? null : entries.getLast();
+            flush.searchedEntry = entries.size() < knobs.of(PAGE) ? null : entries.getLast();
             if (flush.searchedEntry == null) {
                 flush.unsearched.remove();
             }

@@ -11,6 +11,8 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteId;
@@ -46,10 +48,10 @@ import java.util.function.Supplier;
  * <p>Each data loop has an instance for its own partitions. Not thread-safe.
  */
 public final class Notices implements OutboxConsumer {
-    private static final int MAX_KEYS = 256;
+    private static final Knob MAX_KEYS = new Knob("keys in a batch of notices", 256, 1);
     private static final int MAX_BATCH_BYTES = 64 << 10;
     private static final int MAX_BYTES_IN_FLIGHT = 2 << 20;
-    private static final int TIMEOUT_MILLIS = 3_000;
+    private static final Knob TIMEOUT_MILLIS = new Knob("timeout of notices", 3_000, 1000);
 
     /** Across data centres, the timeout grows by so many round trips, enough to publish two batches of events. */
     private static final int ROUND_TRIPS = 50;
@@ -104,9 +106,15 @@ public final class Notices implements OutboxConsumer {
      */
     private boolean isTransfer;
 
-    public Notices(NodeId self, Expiries expiries, Flushes flushes, OutboxStore outbox, PendingRequests requests) {
+    public Notices(
+            NodeId self,
+            Expiries expiries,
+            Flushes flushes,
+            OutboxStore outbox,
+            PendingRequests requests,
+            Knobs knobs) {
         this.self = self;
-        this.queue = new DeliveryQueue(outbox, Notice::isOne);
+        this.queue = new DeliveryQueue(outbox, Notice::isOne, knobs);
         this.requests = requests.newGroup(MAX_BYTES_IN_FLIGHT);
         this.flushes = flushes;
         this.expiries = expiries;
@@ -247,7 +255,7 @@ public final class Notices implements OutboxConsumer {
         batch.done.add(flushes.watching(entry, done).andThen(isDelivered -> ended(entry, firstMillis, isDelivered)));
         batch.oldestMillis = Math.min(batch.oldestMillis, firstMillis);
         batch.sizeBytes += key.sizeBytes();
-        if (batch.keys.size() == MAX_KEYS || batch.sizeBytes >= MAX_BATCH_BYTES) {
+        if (batch.keys.size() == event.knob(MAX_KEYS) || batch.sizeBytes >= MAX_BATCH_BYTES) {
             send(shard, unsent.remove(shard), event);
         }
     }
@@ -291,8 +299,8 @@ public final class Notices implements OutboxConsumer {
             return;
         }
         long id = event.out().nextId(RequestOrigin.BACKGROUND);
-        long timeoutMillis =
-                TIMEOUT_MILLIS + (long) ROUND_TRIPS * event.cluster().sites().roundTripMillis();
+        long timeoutMillis = event.knob(TIMEOUT_MILLIS)
+                + (long) ROUND_TRIPS * event.cluster().sites().roundTripMillis();
         sent.add(batch);
         requests.send(publisher, id, new ShardMessage.Changed(id, shard, batch.keys), timeoutMillis, batch, event);
     }

@@ -42,6 +42,7 @@ final class PageFill {
 
     private final StreamClient requests;
     private final Consumer<Result> then;
+    private final int maxEntries;
     private final int shareBytes;
 
     /** In their original order, so that the oldest keys come first in the next page. */
@@ -58,10 +59,11 @@ final class PageFill {
     /** The sum of the limits of the reads in flight, so 0 exactly if there are none. */
     private int reservedBytes;
 
-    PageFill(List<Waiting> keys, StreamClient requests, Consumer<Result> then) {
+    PageFill(List<Waiting> keys, int maxEntries, StreamClient requests, Consumer<Result> then) {
         this.requests = requests;
         this.then = then;
         this.keys = keys;
+        this.maxEntries = maxEntries;
         this.shareBytes = Math.max(MIN_SHARE_BYTES, Page.MAX_BYTES / Math.max(1, keys.size()));
         this.unread = new ArrayDeque<>(keys);
     }
@@ -97,7 +99,7 @@ final class PageFill {
     }
 
     private boolean hasRoomForRead() {
-        return roomBytes() > 0 && usedBytes < ENOUGH_BYTES && entries.size() < Page.MAX_ENTRIES;
+        return roomBytes() > 0 && usedBytes < ENOUGH_BYTES && entries.size() < maxEntries;
     }
 
     private int roomBytes() {
@@ -146,7 +148,7 @@ final class PageFill {
         } else if (key.lastNoticed == null && !oldest.changes().isEmpty()) {
             key.lastNoticed = oldest.changes().getLast().id();
         }
-        int count = Math.min(oldest.changes().size(), Page.MAX_ENTRIES - entries.size());
+        int count = Math.min(oldest.changes().size(), maxEntries - entries.size());
         boolean isFinished = oldest.areAll() && count == oldest.changes().size();
         for (ValueChange change : oldest.changes().subList(0, count)) {
             entries.add(new Page.Entry(key.key, change));

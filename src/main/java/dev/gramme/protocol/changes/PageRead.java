@@ -5,6 +5,7 @@ import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.protocol.changes.ChangesOutcome.Event;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.history.ValueChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The pages of a stream of keys only name the changed keys, so this class then reads their current values.
  */
 final class PageRead {
-    private static final int MAX_PAGES = 100;
+    private static final Knob MAX_PAGES = new Knob("pages in an answer to a reader", 100, 2);
 
     /**
      * Each page takes a round trip. Across data centres, a reader that is far behind would otherwise always time out.
@@ -66,7 +67,8 @@ final class PageRead {
         } else if (isAtEnd
                 || isFull()
                 || (!events.isEmpty() && requests.nowNanos() - beganNanos >= MAX_PAGES_NANOS)
-                || position.page() == query.from().page() + MAX_PAGES) {
+                || position.page()
+                        == query.from().page() + requests.node.knobs().of(MAX_PAGES)) {
             readValues();
         } else {
             head.page(position.page(), query.memory(), this::stop, this::take);

@@ -15,6 +15,7 @@ import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.changes.WaitingKeys.Waiting;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.history.ValueChange;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Shard;
@@ -66,6 +67,8 @@ final class Publisher {
      * would send them again.
      */
     private static final long REPORT_NANOS = 500 * EventContext.NANOS_PER_MILLI;
+
+    private static final Knob PAGE_ENTRIES = new Knob("entries of a stream's page", Page.MAX_ENTRIES, 2);
 
     private static final int MAX_WAITING_KEYS = 8 * Page.MAX_ENTRIES;
 
@@ -157,6 +160,10 @@ final class Publisher {
         return waiting.size() >= MAX_WAITING_KEYS;
     }
 
+    private int pageEntries() {
+        return requests.node.knobs().of(PAGE_ENTRIES);
+    }
+
     /** @param answer is told once whether all keys are in pages */
     void changed(NodeId from, ShardMessage.Changed changed, Consumer<Boolean> answer) {
         waiting.add(from, changed.keys(), answer, () -> reportProgress(from, changed.id()), requests.nowNanos());
@@ -201,7 +208,7 @@ final class Publisher {
         published = 0;
         isRunning = waiting.size() > 0 || !closers.isEmpty();
         beganNanos = requests.nowNanos();
-        taken = waiting.take(requests.node.view(), beganNanos);
+        taken = waiting.take(pageEntries(), requests.node.view(), beganNanos);
         if (!taken.isEmpty()) {
             beginWithMemory();
         } else if (waiting.size() > 0) {
@@ -315,7 +322,7 @@ final class Publisher {
             return;
         }
         if (isHistory) {
-            new PageFill(taken, requests, page -> filled(before, page)).advance();
+            new PageFill(taken, pageEntries(), requests, page -> filled(before, page)).advance();
         } else {
             publish(
                     before,
@@ -443,7 +450,7 @@ final class Publisher {
             reportedNanos = nowNanos;
             waiting.reportProgress();
         }
-        boolean mayPause = pageMillis < PAGE_MILLIS && !isPageFull && waiting.size() < Page.MAX_ENTRIES;
+        boolean mayPause = pageMillis < PAGE_MILLIS && !isPageFull && waiting.size() < pageEntries();
         requests.after(mayPause ? (int) (PAGE_MILLIS - pageMillis) : 1, this::next);
     }
 }

@@ -136,11 +136,11 @@ final class WaitingKeys {
     }
 
     /** Removes the keys for the next page. Notices that arrive from now on wait for a later one. */
-    List<Waiting> take(ClusterView view, long nowNanos) {
+    List<Waiting> take(int maxKeys, ClusterView view, long nowNanos) {
         List<Waiting> taken = new ArrayList<>();
         int bytes = 0;
         Iterator<Waiting> each = all.values().iterator();
-        while (each.hasNext() && taken.size() < Page.MAX_ENTRIES && bytes < Page.MAX_BYTES) {
+        while (each.hasNext() && taken.size() < maxKeys && bytes < Page.MAX_BYTES) {
             Waiting waiting = each.next();
             if (isReady(waiting, view, nowNanos)) {
                 each.remove();

@@ -21,13 +21,14 @@ import java.util.SortedMap;
  * @param buckets the properties of the buckets that differ from the defaults
  * @param purgeFences of the loop's partitions; not a snapshot, but always up to date
  */
-public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purgeFences, RetryWindow retryWindow) {
+public record ClusterState(
+        ClusterView view, Catalogue buckets, PurgeFences purgeFences, RetryWindow retryWindow, Knobs knobs) {
     public ClusterState withView(ClusterView next) {
-        return new ClusterState(next, buckets, purgeFences, retryWindow);
+        return new ClusterState(next, buckets, purgeFences, retryWindow, knobs);
     }
 
     public ClusterState withBuckets(SortedMap<String, BucketProperties> next) {
-        return new ClusterState(view, Catalogue.of(next), purgeFences, retryWindow);
+        return new ClusterState(view, Catalogue.of(next), purgeFences, retryWindow, knobs);
     }
 
     public int partitionOf(Key key) {

@@ -20,6 +20,10 @@ public record EventContext(ClusterState cluster, Now now, Effects out) {
         return now.nanos();
     }
 
+    public int knob(Knob knob) {
+        return cluster.knobs().of(knob);
+    }
+
     /** Returns the monotonic time {@code millis} from now, for a deadline or a timer. */
     public long nanosIn(long millis) {
         return now.nanos() + millis * NANOS_PER_MILLI;

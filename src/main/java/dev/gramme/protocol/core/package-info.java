@@ -12,6 +12,9 @@
  * {@link Mutation} to the commit log. A later event reports that it is durable, and only then does the waiter ask for
  * the acknowledgement to be sent to n1.
  *
+ * <p>A page size, queue bound or timeout that no promise depends on should be a {@link Knob}. The simulator shrinks
+ * those, and so reaches the code for a full page or queue with little data.
+ *
  * <p>The subpackages hold what only some state machines need:
  *
  * <ul>

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.background.BackgroundWork;
@@ -26,7 +27,7 @@ public final class ReplicaWitness {
     /** A scan that nobody has asked about for this long is abandoned, or its result forgotten. */
     private static final long KEEP_MILLIS = 5_000;
 
-    private static final int PAGE_BYTES = 256 << 10;
+    private static final Knob PAGE_BYTES = new Knob("page that a witness reads", 256 << 10, 256);
 
     private static final class Scan {
         final int partition;
@@ -109,7 +110,7 @@ public final class ReplicaWitness {
             return;
         }
         Key after = scan.after;
-        int maxBytes = budget.sliceBytes(PAGE_BYTES);
+        int maxBytes = budget.sliceBytes(event.knob(PAGE_BYTES));
         try {
             ReplicaStore.Page page =
                     scan.page.poll(scan.partition, () -> store.scan(scan.partition, after, maxBytes), event);

@@ -99,7 +99,8 @@ public final class DataPlane {
                 nextTick.watching(control),
                 this::clusterState,
                 this::effects);
-        this.clusterState = new ClusterState(view, Catalogue.EMPTY, parts.fences, settings.retryWindow());
+        this.clusterState =
+                new ClusterState(view, Catalogue.EMPTY, parts.fences, settings.retryWindow(), settings.knobs());
     }
 
     private ClusterState clusterState() {

@@ -3,6 +3,7 @@ package dev.gramme.protocol.dataplane;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.antientropy.ExchangeLimits;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 
@@ -25,6 +26,7 @@ import dev.gramme.protocol.tombstone.PurgeLimits;
  * @param heapBytes the largest possible heap, from which memory budgets are derived
  * @param retryWindow how long keys remember their writes, so that a retry has no second effect. Only the simulator
  *     shrinks it, so that keys forget within a run
+ * @param knobs only the simulator shrinks these too
  */
 public record DataPlaneSettings(
         NodeId self,
@@ -40,7 +42,8 @@ public record DataPlaneSettings(
         HintLimits hints,
         PurgeLimits purges,
         long heapBytes,
-        RetryWindow retryWindow) {
+        RetryWindow retryWindow,
+        Knobs knobs) {
     public static final int DEFAULT_PULLS_AT_ONCE = 4;
     public static final int DEFAULT_PULL_PAGE_BYTES = 512 << 10;
 
@@ -76,6 +79,7 @@ public record DataPlaneSettings(
                 hints,
                 purges,
                 heapBytes,
-                RetryWindow.DEFAULT);
+                RetryWindow.DEFAULT,
+                Knobs.USUAL);
     }
 }

@@ -93,7 +93,7 @@ final class PlaneComponents {
     private final FileTransfers fileTransfers;
     private final BadSectorRepair badSectors;
     private final ReplicaWitness witness;
-    private final PendingRequests requests = new PendingRequests();
+    private final PendingRequests requests;
 
     // Work that follows from writes: indexes, change streams and abandoned transactions.
     final Outbox outbox;
@@ -133,6 +133,7 @@ final class PlaneComponents {
             Supplier<PlaneEffects> effects) {
         this.clusterState = clusterState;
         this.effects = effects;
+        this.requests = new PendingRequests(settings.knobs());
         NodeId self = settings.self();
         LoopPartitions loopPartitions = new LoopPartitions(loop, settings.loops());
         Topology topology = view.topology();
@@ -158,7 +159,7 @@ final class PlaneComponents {
                 replica,
                 loads,
                 hedging,
-                new LocalProposer(acceptor, loopPartitions, settings.heapBytes()),
+                new LocalProposer(acceptor, loopPartitions, settings.heapBytes(), settings.knobs()),
                 topology.epoch());
 
         // The purge of tombstones.
@@ -214,7 +215,7 @@ final class PlaneComponents {
         // The outbox and its consumers.
         this.expiries = new Expiries(self);
         Flushes flushes = new Flushes(self, loopPartitions, outboxStore, incompletePartitions::isIncomplete);
-        this.notices = new Notices(self, expiries, flushes, outboxStore, requests);
+        this.notices = new Notices(self, expiries, flushes, outboxStore, requests, settings.knobs());
         LocalIndexStore indexStore =
                 new LocalIndexStore(replica, store, coordinator, incompletePartitions, exchanges.initiator());
         this.indexCheckTrigger = new IndexCheckTrigger(
@@ -231,7 +232,8 @@ final class PlaneComponents {
                 indexStore,
                 outboxStore,
                 requests,
-                budgets.of(BackgroundWork.INDEXES));
+                budgets.of(BackgroundWork.INDEXES),
+                settings.knobs());
         this.outbox = new Outbox(outboxStore, store::read, loopPartitions, partitions);
         outbox.addUrgent(sweep);
         outbox.addThrottled(indexes, budgets.of(BackgroundWork.INDEXES));

@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.report.MetricEvent;
 import java.util.Collections;
 import java.util.List;
@@ -33,9 +34,9 @@ import java.util.TreeMap;
  */
 final class HintExpiry {
     /** The most hints that expire in one turn. The turn ends earlier after a slice of background work. */
-    static final int HINTS_PER_TURN = 16;
+    static final Knob HINTS_PER_TURN = new Knob("hints expired in a turn", 16, 1);
 
-    private static final int HINTS_PER_HURRIED_TURN = 128;
+    private static final Knob HINTS_PER_HURRIED_TURN = new Knob("hints expired in a hurried turn", 128, 2);
 
     /** The share of the size limit by which hints must exceed it for a hurry. */
     private static final int HURRY_SHARE = 8;
@@ -152,7 +153,7 @@ final class HintExpiry {
         int partitions = topology.settled().partitions();
         int maxBytes =
                 isHurried ? HintDelivery.MAX_BATCH_BYTES : context.budget().sliceBytes(HintDelivery.MAX_BATCH_BYTES);
-        int maxHints = isHurried ? HINTS_PER_HURRIED_TURN : HINTS_PER_TURN;
+        int maxHints = isHurried ? event.knob(HINTS_PER_HURRIED_TURN) : event.knob(HINTS_PER_TURN);
         int expired = 0;
         long readBytes = 0;
         long sentBytes = 0;

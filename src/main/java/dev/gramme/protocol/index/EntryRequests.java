@@ -8,6 +8,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
@@ -29,11 +30,11 @@ import java.util.TreeMap;
  */
 final class EntryRequests {
     /** The receiver's data loop does nothing else while it stores these. */
-    private static final int MAX_ITEMS = 128;
+    private static final Knob MAX_ITEMS = new Knob("items in a request about index entries", 128, 1);
 
     private static final int MAX_BATCH_BYTES = 64 << 10;
     private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
-    private static final int TIMEOUT_MILLIS = 2_000;
+    private static final Knob TIMEOUT_MILLIS = new Knob("timeout of index entries", 2_000, 1000);
     /** The answer that an item gets if its batch has had no reply: not done. */
     private static final IndexReply.Answer LOST =
             new IndexReply.Answer(/* number= */ 0, /* isDone= */ false, /* contradictedAt= */ 0, PurgeFence.NONE);
@@ -131,7 +132,7 @@ final class EntryRequests {
         PurgeFence fence = fences.getOrDefault(new ReplicaId(node, partition), PurgeFence.NONE);
         batch.items.add(new IndexRequest.Item(batch.items.size(), partition, entry, state, fence));
         batch.sizeBytes += batch.items.getLast().sizeBytes();
-        if (batch.items.size() == MAX_ITEMS || batch.sizeBytes >= MAX_BATCH_BYTES) {
+        if (batch.items.size() == event.knob(MAX_ITEMS) || batch.sizeBytes >= MAX_BATCH_BYTES) {
             unsent.remove(node);
             send(batch, event);
         }
@@ -145,6 +146,6 @@ final class EntryRequests {
     private void send(Batch batch, EventContext event) {
         long id = event.out().nextId(RequestOrigin.BACKGROUND);
         Message request = new IndexRequest(id, hashOfRings(event.cluster()), batch.items);
-        sent.send(batch.node, id, request, TIMEOUT_MILLIS, batch, event);
+        sent.send(batch.node, id, request, event.knob(TIMEOUT_MILLIS), batch, event);
     }
 }

@@ -9,6 +9,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.background.BackgroundBudget;
@@ -64,12 +65,13 @@ public final class IndexUpkeep implements OutboxConsumer {
             IndexStore store,
             OutboxStore outboxStore,
             PendingRequests pendingRequests,
-            BackgroundBudget budget) {
+            BackgroundBudget budget,
+            Knobs knobs) {
         this.self = self;
         this.store = store;
         this.budget = budget;
         this.requests = new EntryRequests(pendingRequests);
-        this.queue = new DeliveryQueue(outboxStore, IndexUpkeep::isIndexUpdate);
+        this.queue = new DeliveryQueue(outboxStore, IndexUpkeep::isIndexUpdate, knobs);
         this.delivery = new EntryDelivery(self, store::get, queue, requests);
         this.passes = new Passes(self, loopPartitions, partitions, store, queue, requests);
         this.rebuilds = new RebuildWatch(self, loopPartitions, partitions, store::get);

@@ -12,6 +12,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.background.BackgroundWork;
@@ -36,10 +37,10 @@ import org.jspecify.annotations.Nullable;
  * same page is repeated after a pause.
  */
 final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
-    private static final int MAX_PAGE = 128;
+    private static final Knob MAX_PAGE = new Knob("page of an index pass", 128, 2);
 
     /** A page of values ends early when it has this many entries, because an array gives a value many. */
-    private static final int MAX_ENTRIES = 4 * MAX_PAGE;
+    private static final Knob MAX_ENTRIES = new Knob("entries in a page of an index pass", 4 * MAX_PAGE.usual(), 1);
 
     /** It also ends when this much was read, or as much as the budget for background work allows at once. */
     private static final int MAX_PAGE_BYTES = 1 << 20;
@@ -84,7 +85,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     private @Nullable List<Key> listed;
 
     /** How many of them to load. It is low while values are so large that pages end early. */
-    private int maxLoaded = MAX_PAGE;
+    private int maxLoaded = MAX_PAGE.usual();
 
     /** Whether a page has begun, and {@link #endPage} has yet to evaluate it. */
     private boolean hasPage;
@@ -154,7 +155,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** Adds the updates or questions of one page, each of which counts in {@link #waiting}. Returns the bytes read. */
     private long beginPage(List<Key> keys, int maxBytes, DeliveryQueue.Additions added, EventContext event) {
         hasPage = true;
-        maxLoaded = MAX_PAGE;
+        maxLoaded = MAX_PAGE.usual();
         long bytes = BackgroundBudget.KEY_COST_BYTES;
         switch (steps.element()) {
             case Values values -> {
@@ -163,7 +164,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                     bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(state);
                     Entries.ofStored(key, state, values.indexes, event.cluster())
                             .forEach((entry, present) -> addUpdate(entry, present, added));
-                    if (waiting >= MAX_ENTRIES || bytes >= maxBytes) {
+                    if (waiting >= event.knob(MAX_ENTRIES) || bytes >= maxBytes) {
                         last = key.fullName();
                         // The rest of the keys were loaded in vain. Load only twice as many as were used next time.
                         maxLoaded = 2 * (keys.indexOf(key) + 1);
@@ -202,7 +203,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** Returns the keys of the next page; null until they are listed and in memory. */
     private @Nullable List<Key> nextKeys(int maxBytes, EventContext event) {
         if (listed == null) {
-            int size = Math.clamp(maxBytes / ENTRY_COST_BYTES, 1, MAX_PAGE);
+            int size = Math.clamp(maxBytes / ENTRY_COST_BYTES, 1, event.knob(MAX_PAGE));
             last = null;
             listed = switch (steps.element()) {
                 // A value has an entry in each index, so the page has fewer values if there are several.

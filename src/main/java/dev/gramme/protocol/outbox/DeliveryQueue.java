@@ -6,6 +6,8 @@ import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteId;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * meantime. Memory holds only some updates: a scan of the disk finds the others, and those that were put off.
  */
 public final class DeliveryQueue implements ScanTarget {
-    static final int MAX_IN_MEMORY = 16_384;
+    static final Knob MAX_IN_MEMORY = new Knob("pending updates in memory", 16_384, 8);
     static final int MAX_KEY_BYTES = 4 << 20;
 
     /** The least time between two rounds of deliveries. Larger batches cost less for each entry. */
@@ -45,6 +47,7 @@ public final class DeliveryQueue implements ScanTarget {
 
     private final OutboxStore store;
     private final Predicate<Key> isOwnEntry;
+    private final int maxInMemory;
     private final ScanSchedule scans = new ScanSchedule();
     /** All updates in memory, whatever their stage. */
     private final Map<PendingUpdate.Id, PendingUpdate> open = new HashMap<>();
@@ -66,9 +69,10 @@ public final class DeliveryQueue implements ScanTarget {
     /** The last log entry that adds updates, until it is durable. */
     private @Nullable WriteId lastWrite;
 
-    public DeliveryQueue(OutboxStore store, Predicate<Key> isOwnEntry) {
+    public DeliveryQueue(OutboxStore store, Predicate<Key> isOwnEntry, Knobs knobs) {
         this.store = store;
         this.isOwnEntry = isOwnEntry;
+        this.maxInMemory = knobs.of(MAX_IN_MEMORY);
     }
 
     /** The updates that one log entry adds to the outbox. */
@@ -111,7 +115,7 @@ public final class DeliveryQueue implements ScanTarget {
             EntryState latest =
                     before == null ? state : state.after(before.time() - (before.agreesWith(state) ? 1 : 0));
             mutations.add(new Mutation.SetPendingUpdate(id.partition(), id.entry(), latest.toVersionSet()));
-            boolean isFull = open.size() >= MAX_IN_MEMORY || openBytes >= MAX_KEY_BYTES;
+            boolean isFull = open.size() >= maxInMemory || openBytes >= MAX_KEY_BYTES;
             // The queue is full, so the update goes only to the disk, where a scan will find it. One with a watcher
             // stays in memory anyway, because the disk does not keep the watcher, which would wait forever.
             if (update == null && isFull && watcher == null) {
@@ -336,7 +340,7 @@ public final class DeliveryQueue implements ScanTarget {
     /** Half of the memory is left to new updates. */
     @Override
     public boolean hasRoom() {
-        return open.size() < MAX_IN_MEMORY / 2 && openBytes < MAX_KEY_BYTES / 2;
+        return open.size() < maxInMemory / 2 && openBytes < MAX_KEY_BYTES / 2;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.gramme.protocol.outbox;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.background.BackgroundBudget;
 import java.util.ArrayList;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * overflow or a failed delivery. Each consumer has a cursor of its own, which advances by one page in a tick.
  */
 final class OutboxScanner {
-    static final int PAGE = 128;
+    static final Knob PAGE = new Knob("page of an outbox scan", 128, 2);
 
     /** The entries of other consumers are only listed, not read. */
     private static final int SKIP_COST_BYTES = BackgroundBudget.KEY_COST_BYTES / 16;
@@ -90,7 +91,7 @@ final class OutboxScanner {
         }
 
         private void readPage(EventContext event) {
-            List<Key> page = store.list(partition, after, PAGE);
+            List<Key> page = store.list(partition, after, event.knob(PAGE));
             List<Key> owned = page.stream().filter(target::owns).toList();
             if (budget != null) {
                 long skipped = page.size() - owned.size();
@@ -99,7 +100,7 @@ final class OutboxScanner {
                         event.nanos());
             }
             owned.forEach(entry -> target.found(partition, entry, event));
-            if (page.size() < PAGE) {
+            if (page.size() < event.knob(PAGE)) {
                 nextPartition();
             } else {
                 after = page.getLast();

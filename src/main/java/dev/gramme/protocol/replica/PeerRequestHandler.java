@@ -8,6 +8,7 @@ import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerRequestHandler {
     /** A smaller state is sent whole, because its digest saves little, and costs a round trip if replicas differ. */
-    private static final int MIN_DIGESTED_BYTES = 256;
+    private static final Knob MIN_DIGESTED_BYTES = new Knob("smallest digested state", 256, 0);
 
     private final NodeId self;
     private final Replica replica;
@@ -100,7 +101,7 @@ public final class PeerRequestHandler {
         if (digestSuffices
                 && status == ReplicaStatus.OK
                 && !read.hinted()
-                && StateCodec.sizeHint(read.state()) >= MIN_DIGESTED_BYTES) {
+                && StateCodec.sizeHint(read.state()) >= cluster.knobs().of(MIN_DIGESTED_BYTES)) {
             return new Message.ReplicaDigest(get.id(), digest, read.fence(), purgedFence);
         }
         boolean same = !digestSuffices && digest != 0 && digest == get.knownDigest();

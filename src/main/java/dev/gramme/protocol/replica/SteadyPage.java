@@ -8,6 +8,8 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
@@ -26,9 +28,9 @@ import java.util.function.BiConsumer;
  */
 final class SteadyPage {
     /** A page ends when its loaded states have this size. A larger state is left to a get, which reserves memory. */
-    private static final int MAX_STATE_BYTES = 128 << 10;
+    private static final Knob MAX_STATE_BYTES = new Knob("loaded states of a strong page", 128 << 10, 1 << 10);
 
-    private static final int MAX_LOADED_KEYS = 256;
+    private static final Knob MAX_LOADED_KEYS = new Knob("loaded keys of a strong page", 256, 1);
 
     private final ListRequest.Keys request;
     private final int partition;
@@ -38,6 +40,7 @@ final class SteadyPage {
     private final Topology topology;
     private final long sequence;
     private final int generation;
+    private final Knobs knobs;
     private final boolean couldVote;
 
     SteadyPage(
@@ -54,13 +57,14 @@ final class SteadyPage {
         this.topology = cluster.view().topology();
         this.sequence = stateView.sequence();
         this.generation = store.generation(partition);
+        this.knobs = cluster.knobs();
         this.couldVote = mayVote(cluster);
     }
 
     void complete(ListReply.Keys listed, EventContext event, BiConsumer<ListReply, EventContext> then) {
         List<Key> toLoad = listed.page().keys().stream()
                 .filter(key -> !key.name().isRecord())
-                .limit(MAX_LOADED_KEYS)
+                .limit(knobs.of(MAX_LOADED_KEYS))
                 .map(this::keyOf)
                 .toList();
         event.out().reads().load(toLoad, event, at -> then.accept(reply(listed, at.cluster()), at));
@@ -104,7 +108,7 @@ final class SteadyPage {
             if (listed.name().isRecord()) {
                 continue;
             }
-            if (bytes >= MAX_STATE_BYTES || loaded++ == MAX_LOADED_KEYS) {
+            if (bytes >= knobs.of(MAX_STATE_BYTES) || loaded++ == knobs.of(MAX_LOADED_KEYS)) {
                 return new KeyPage(keys.subList(0, i), keys.get(i - 1).name());
             }
             Key key = keyOf(listed);
@@ -113,7 +117,7 @@ final class SteadyPage {
             if (store.isInMemory(partition, key) || !store.hasFile(partition)) {
                 VersionSet state = stateView.owned(partition, key);
                 int size = StateCodec.sizeHint(state);
-                if (size > MAX_STATE_BYTES) {
+                if (size > knobs.of(MAX_STATE_BYTES)) {
                     break;
                 }
                 bytes += size;
@@ -127,8 +131,8 @@ final class SteadyPage {
         return new KeyPage(keys, page.last());
     }
 
-    private static boolean isSmall(KeyPage.ListedKey key) {
-        return !(key.state() instanceof VersionSet state) || StateCodec.sizeHint(state) <= MAX_STATE_BYTES;
+    private boolean isSmall(KeyPage.ListedKey key) {
+        return !(key.state() instanceof VersionSet state) || StateCodec.sizeHint(state) <= knobs.of(MAX_STATE_BYTES);
     }
 
     private Key keyOf(KeyPage.ListedKey listed) {

@@ -6,6 +6,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.codec.ListCodec;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SurveyRead {
     private static final int BATCHES_AT_ONCE = 4;
-    private static final int PARTITIONS_PER_BATCH = 64;
+    private static final Knob PARTITIONS_PER_BATCH = new Knob("partitions in a batch of a survey", 64, 1);
 
     /** Neither a batch nor the survey reads on once its pages have this size. */
     private static final int ENOUGH_BYTES = 256 << 10;
@@ -77,7 +78,7 @@ final class SurveyRead {
 
     private void startBatch(EventContext event) {
         // Estimating the sizes of buckets takes many reads, so such a batch has only one partition.
-        int size = request.first() instanceof ListRequest.Buckets ? 1 : PARTITIONS_PER_BATCH;
+        int size = request.first() instanceof ListRequest.Buckets ? 1 : event.knob(PARTITIONS_PER_BATCH);
         List<Integer> batch = new ArrayList<>();
         while (batch.size() < size && !unread.isEmpty()) {
             int partition = unread.remove();

@@ -9,6 +9,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.hedge.RetryTimeout;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.VoteRequest;
@@ -25,7 +26,7 @@ import java.util.Map;
  */
 final class LaggingOwners {
     /** Bounds the states in flight. Anti-entropy repairs the keys that find no room. */
-    private static final long MAX_BYTES = 8 << 20;
+    private static final Knob MAX_BYTES = new Knob("states in flight to lagging owners", 8 << 20, 1);
 
     private record ReplicaId(Key key, NodeId owner) {}
 
@@ -63,7 +64,7 @@ final class LaggingOwners {
                 .state();
         // If another node has prepared or proposed since, this node's state is no longer its own latest proposal, and
         // it sends nothing. Otherwise it merely repeats an Accept, which is always safe.
-        if (bytes < MAX_BYTES && acceptor.leads(own)) {
+        if (bytes < event.knob(MAX_BYTES) && acceptor.leads(own)) {
             CatchUp catchUp = new CatchUp(replica, own, event, context);
             inFlight.put(replica, catchUp);
             bytes += catchUp.sizeBytes;

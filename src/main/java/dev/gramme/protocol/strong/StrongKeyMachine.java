@@ -29,6 +29,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.history.UnsentChanges;
 import dev.gramme.protocol.core.history.ValueChange;
 import java.util.Objects;
@@ -264,8 +265,8 @@ public final class StrongKeyMachine {
     /**
      * Whether so many unsent changes have piled up that writes should wait until the change stream has published some.
      */
-    boolean isCrowded() {
-        return unsent.isCrowded(current, wallMillis);
+    boolean isCrowded(Knobs knobs) {
+        return unsent.isCrowded(current, wallMillis, knobs);
     }
 
     /** Drops the unsent changes that a publisher has published, or shows it the oldest ones. */

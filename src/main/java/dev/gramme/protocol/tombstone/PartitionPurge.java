@@ -18,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class PartitionPurge {
     final int partition;
 
+    private final int maxKeys;
+
     /** The last key that was read; null before the first page and after the last one. */
     private @Nullable Key lastKey;
 
@@ -36,8 +38,9 @@ final class PartitionPurge {
     private long retryNanos;
     private long deadlineNanos;
 
-    PartitionPurge(int partition) {
+    PartitionPurge(int partition, int maxKeys) {
         this.partition = partition;
+        this.maxKeys = maxKeys;
     }
 
     @Nullable
@@ -47,7 +50,7 @@ final class PartitionPurge {
 
     /** How many more keys the next round takes. */
     int room() {
-        return PurgeRound.KEYS_PER_ROUND - candidates.size();
+        return maxKeys - candidates.size();
     }
 
     /** Whether the last page was read. */
@@ -80,7 +83,7 @@ final class PartitionPurge {
             isInternal &= page.isInternal();
         }
         isRead = lastKey == null;
-        return !candidates.isEmpty() && (isRead || candidates.size() == PurgeRound.KEYS_PER_ROUND);
+        return !candidates.isEmpty() && (isRead || candidates.size() == maxKeys);
     }
 
     /** The fences are those of {@link PurgeRound#PurgeRound}. */
@@ -102,7 +105,7 @@ final class PartitionPurge {
         candidates.clear();
         latestMillis = 0;
         isInternal = true;
-        deadlineNanos = event.nanosIn(PurgeRounds.ROUND_TIMEOUT_MILLIS);
+        deadlineNanos = event.nanosIn(event.knob(PurgeRounds.ROUND_TIMEOUT_MILLIS));
         ask(sender, event);
     }
 

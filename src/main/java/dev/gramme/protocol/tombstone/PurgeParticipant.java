@@ -139,7 +139,7 @@ final class PurgeParticipant {
     private void confirm(NodeId from, PurgeRequest.Ask ask, long bootId, EventContext event) {
         int partition = ask.partition();
         List<Integer> confirmed = new ArrayList<>();
-        for (int i = 0; i < Math.min(ask.keys().size(), PurgeRound.KEYS_PER_ROUND); i++) {
+        for (int i = 0; i < Math.min(ask.keys().size(), PurgeRound.KEYS_PER_ROUND.usual()); i++) {
             KeyDigest key = ask.keys().get(i);
             if (purgeStore.isPurgeable(partition, key, event.now().confirmedMillis(), limits.ageMillis())
                     && purgeStore.isDurable(key.key())) {

@@ -3,6 +3,7 @@ package dev.gramme.protocol.tombstone;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.background.ReclaimPace;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class PurgePass {
     private static final int HURRIED_PAGE_BYTES = 512 << 10;
 
     /** Read even if the round has room for fewer, so that the scan gets past unpurgeable keys quickly. */
-    private static final int MIN_PAGE_KEYS = 64;
+    private static final Knob MIN_PAGE_KEYS = new Knob("fewest keys in a page of a purge", 64, 1);
 
     /** The assumed size of a partition's last page, which may be empty. */
     private static final int LAST_PAGE_BYTES = 8 << 10;
@@ -129,7 +130,7 @@ final class PurgePass {
         if (isReading) {
             return takePage(rounds, settled, event);
         }
-        PartitionPurge next = next(rounds, settled);
+        PartitionPurge next = next(rounds, settled, event);
         if (next == null) {
             // The pass is complete when every partition has been begun and read to its end.
             if (partition >= settled.partitions() && rounds.areAllRead()) {
@@ -149,7 +150,7 @@ final class PurgePass {
                 next.partition,
                 next.lastKey(),
                 maxBytes,
-                Math.max(MIN_PAGE_KEYS, next.room()),
+                Math.max(event.knob(MIN_PAGE_KEYS), next.room()),
                 limits.ageMillis(),
                 event,
                 page -> scanned = new Scanned(next, maxBytes, page));
@@ -157,7 +158,7 @@ final class PurgePass {
     }
 
     /** The partition to read from: one that waits for no round, or else a new one. Null if there is none now. */
-    private @Nullable PartitionPurge next(PurgeRounds rounds, Ring settled) {
+    private @Nullable PartitionPurge next(PurgeRounds rounds, Ring settled, EventContext event) {
         PartitionPurge begun = rounds.awaitingPage(settled);
         if (begun != null) {
             return begun;
@@ -165,7 +166,7 @@ final class PurgePass {
         while (partition < settled.partitions() && !rounds.leads(partition, settled)) {
             partition = loopPartitions.after(partition);
         }
-        PartitionPurge next = partition < settled.partitions() ? rounds.begin(partition) : null;
+        PartitionPurge next = partition < settled.partitions() ? rounds.begin(partition, event) : null;
         if (next != null) {
             partition = loopPartitions.after(partition);
         }

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
@@ -19,7 +20,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One purge of up to {@value #KEYS_PER_ROUND} keys of a partition, as its leader sees it: the owners confirm the keys,
+ * One purge of up to {@link #KEYS_PER_ROUND} keys of a partition, as its leader sees it: the owners confirm the keys,
  * all nodes promise a new fence, and the owners remove the keys. {@link PurgeParticipant} is the other side, and the
  * package description explains why this is safe.
  *
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PurgeRound {
     /** The most keys in a round; they fit into one message. */
-    static final int KEYS_PER_ROUND = 256;
+    static final Knob KEYS_PER_ROUND = new Knob("keys in a round of a purge", 256, 1);
 
     enum Step {
         /**

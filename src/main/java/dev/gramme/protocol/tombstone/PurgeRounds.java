@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.core.report.PurgeReport;
 import dev.gramme.protocol.message.PurgeReply;
@@ -26,7 +27,7 @@ final class PurgeRounds {
     /** A node that has not answered is asked again after this time. */
     static final int RETRY_MILLIS = 500;
     /** A round is given up after this time. Some node is down, or keeps a hint that it can't deliver. */
-    static final int ROUND_TIMEOUT_MILLIS = 15_000;
+    static final Knob ROUND_TIMEOUT_MILLIS = new Knob("timeout of a round of a purge", 15_000, 2_000);
     /** The most partitions with a round in progress. */
     static final int MAX_ROUNDS = 16;
 
@@ -111,11 +112,11 @@ final class PurgeRounds {
 
     /** Begins a partition. Returns null if it has begun already, or too many others have. */
     @Nullable
-    PartitionPurge begin(int which) {
+    PartitionPurge begin(int which, EventContext event) {
         if (begun.size() == MAX_ROUNDS || isBegun(which)) {
             return null;
         }
-        begun.add(new PartitionPurge(which));
+        begun.add(new PartitionPurge(which, event.knob(PurgeRound.KEYS_PER_ROUND)));
         return begun.getLast();
     }
 

@@ -6,6 +6,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TransactionMessage.Attempt;
 import java.util.LinkedHashSet;
@@ -29,10 +30,10 @@ final class Heartbeats {
     /** A coordinator's first announcement also waits this long, so most transactions end without one. */
     private static final int RENEWAL_MILLIS = 300;
 
-    private static final int LAPSE_MILLIS = 1_500;
+    private static final Knob LAPSE_MILLIS = new Knob("life of a heartbeat", 1_500, 100);
 
     /** Extra time for a sender that the failure detector trusts. Taking over from a busy node only adds load. */
-    private static final int BUSY_MILLIS = 4_500;
+    private static final Knob BUSY_MILLIS = new Knob("extra life of a trusted heartbeat", 4_500, 1);
 
     /**
      * The last list from one node, with its boot id at that time. A node that has restarted since has lost that work.
@@ -126,7 +127,8 @@ final class Heartbeats {
         // The heartbeat may only be late because its sender is busy. If that node is up and has not restarted, it is
         // probably still at work, and taking over would only add load. So it gets extra time.
         boolean isTrusted = view.isReadable(sender) && view.bootId(sender) == last.bootId;
-        return node.hasPassed(last.lapseNanos + (isTrusted ? BUSY_MILLIS * EventContext.NANOS_PER_MILLI : 0));
+        return node.hasPassed(
+                last.lapseNanos + (isTrusted ? node.knobs().of(BUSY_MILLIS) * EventContext.NANOS_PER_MILLI : 0));
     }
 
     void received(NodeId from, TransactionMessage.Working working) {
@@ -134,7 +136,8 @@ final class Heartbeats {
                 from,
                 new Heard(
                         working.attempts().stream().collect(Collectors.groupingBy(Attempt::transaction)),
-                        node.nanosIn(LAPSE_MILLIS + node.view().sites().roundTripMillis()),
+                        node.nanosIn(node.knobs().of(LAPSE_MILLIS)
+                                + node.view().sites().roundTripMillis()),
                         node.view().bootId(from)));
     }
 

@@ -14,6 +14,8 @@ import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteId;
@@ -40,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 public final class Sweep implements OutboxConsumer, ScanTarget {
     /** Longer than a transaction takes on a busy cluster, and short enough for a waiting write to meet its deadline. */
     public static final int TIMEOUT_MILLIS = 2_000;
+
+    private static final Knob TIMEOUT = new Knob("age of an overdue lock", TIMEOUT_MILLIS, 50);
 
     /**
      * If the cluster spans data centres, so many round trips between them are added: each step of a transaction takes
@@ -96,8 +100,8 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     }
 
     /** Returns how long a lock may stay before it is reported. */
-    public static long timeoutMillis(Sites sites) {
-        return TIMEOUT_MILLIS + (long) TIMEOUT_ROUND_TRIPS * sites.roundTripMillis();
+    public static long timeoutMillis(Sites sites, Knobs knobs) {
+        return knobs.of(TIMEOUT) + (long) TIMEOUT_ROUND_TRIPS * sites.roundTripMillis();
     }
 
     /** Returns the lock of a state; null if it has none. An unfinished status counts as a lock on itself. */
@@ -181,8 +185,8 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
             nextCheckNanos = event.nanosIn(CHECK_MILLIS);
         }
         Watched added = new Watched();
-        added.dueNanos =
-                event.nanosIn(extraMillis + timeoutMillis(event.cluster().sites()));
+        added.dueNanos = event.nanosIn(extraMillis
+                + timeoutMillis(event.cluster().sites(), event.cluster().knobs()));
         if (watched.size() < MAX_WATCHED || watched.containsKey(key)) {
             watched.put(key, added);
         } else {

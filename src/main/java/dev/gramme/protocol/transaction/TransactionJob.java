@@ -9,6 +9,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +38,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     private static final int POLL_MILLIS = 50;
 
     /** After so many tries, the owners of the status take over. They may reach keys that this node can't. */
-    private static final int MAX_RELEASE_TRIES = 3;
+    private static final Knob MAX_RELEASE_TRIES = new Knob("tries to release locks", 3, 1);
 
     /** Is told of a job's progress. */
     interface Listener {
@@ -309,7 +310,7 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     }
 
     private void releaseFailed(TransactionStatus.Stored stored, List<PutOutcome> outcomes, PutOutcome failed) {
-        if (++releaseTries == MAX_RELEASE_TRIES) {
+        if (++releaseTries == node.knobs().of(MAX_RELEASE_TRIES)) {
             leaveToOwners(failed);
         } else {
             beyondDeadline.after(releasePauses.nextMillis(), () -> release(stored, outcomes));

@@ -2,6 +2,7 @@ package dev.gramme.protocol.transaction;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -16,7 +17,7 @@ import java.util.Set;
  * Admission control for the transactions of one node. Few run at a time, so that those meet their deadlines under any
  * load. The others wait here, where they cost nothing, and are refused if too little time would be left for them.
  *
- * <p>A transaction starts when it is among the first {@value #MAX_RUNNING_PER_KEY} in line for each of its keys, when
+ * <p>A transaction starts when it is among the first {@link #MAX_RUNNING_PER_KEY} in line for each of its keys, when
  * it gets memory for its values, and when at least one <em>slot</em> is free. Slots measure the work in progress, and
  * the last transaction to start may overdraw them.
  */
@@ -28,7 +29,7 @@ final class TransactionQueue {
     static final int SLOTS = 192;
 
     /** More would only wait for the key's lock, in slots that transactions on other keys could use. */
-    static final int MAX_RUNNING_PER_KEY = 4;
+    static final Knob MAX_RUNNING_PER_KEY = new Knob("running transactions of a key", 4, 1);
 
     /** Leaves room at the node for transactions on other keys. */
     static final int MAX_PER_KEY = 768;
@@ -80,6 +81,7 @@ final class TransactionQueue {
     }
 
     private final Transactions.Node node;
+    private final int maxRunningPerKey;
     private final Map<Entry, Ticket> tickets = new LinkedHashMap<>();
 
     /**
@@ -100,6 +102,7 @@ final class TransactionQueue {
 
     TransactionQueue(Transactions.Node node) {
         this.node = node;
+        this.maxRunningPerKey = node.knobs().of(MAX_RUNNING_PER_KEY);
     }
 
     /** Starts or refuses the entry, now or later. */
@@ -122,7 +125,7 @@ final class TransactionQueue {
         for (Key key : ticket.keys) {
             List<Ticket> line = lines.computeIfAbsent(key, first -> new ArrayList<>(2));
             line.add(ticket);
-            ticket.busyKeys += line.size() > MAX_RUNNING_PER_KEY ? 1 : 0;
+            ticket.busyKeys += line.size() > maxRunningPerKey ? 1 : 0;
         }
         noteIfReady(ticket);
         startReady();
@@ -203,9 +206,9 @@ final class TransactionQueue {
             line.remove(index);
             if (line.isEmpty()) {
                 lines.remove(key);
-            } else if (index < MAX_RUNNING_PER_KEY && line.size() >= MAX_RUNNING_PER_KEY) {
+            } else if (index < maxRunningPerKey && line.size() >= maxRunningPerKey) {
                 // One of those that may run on the key has left, so the first one behind them moves up.
-                Ticket next = line.get(MAX_RUNNING_PER_KEY - 1);
+                Ticket next = line.get(maxRunningPerKey - 1);
                 next.busyKeys--;
                 noteIfReady(next);
             }

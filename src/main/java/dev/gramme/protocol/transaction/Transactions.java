@@ -16,6 +16,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.client.InternalClient;
 import dev.gramme.protocol.core.client.LocalClient;
 import dev.gramme.protocol.core.report.MetricEvent;
@@ -53,6 +54,10 @@ public final class Transactions {
         void send(NodeId to, TransactionMessage message);
 
         void count(MetricEvent event);
+
+        default Knobs knobs() {
+            return Knobs.USUAL;
+        }
 
         default long nanosIn(long millis) {
             return now().nanos() + millis * EventContext.NANOS_PER_MILLI;

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.PurgeFences;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * the last one.
  */
 final class HandoffBeforeDrop {
-    static final int PAGE_BYTES = 64 << 10;
+    static final Knob PAGE_BYTES = new Knob("page of a handoff", 64 << 10, 256);
 
     /** Larger, because a node outside the ring has no clients that a page would delay. */
-    private static final int OUTSIDE_PAGE_BYTES = 256 << 10;
+    private static final Knob OUTSIDE_PAGE_BYTES = new Knob("page of a handoff outside the ring", 256 << 10, 256);
 
     /**
      * The progress in one partition.
@@ -71,7 +72,7 @@ final class HandoffBeforeDrop {
             return false;
         }
         Progress progress = progress(partition, promisedFence);
-        int pageBytes = event.cluster().view().serves(self) ? PAGE_BYTES : OUTSIDE_PAGE_BYTES;
+        int pageBytes = event.knob(event.cluster().view().serves(self) ? PAGE_BYTES : OUTSIDE_PAGE_BYTES);
         TransferStore.Page page = transferStore.page(partition, progress.after, /* until= */ null, pageBytes);
         if (page == null || !transferStore.storeHints(page.entries(), promisedFence, event)) {
             return false;

@@ -7,6 +7,7 @@ import dev.gramme.model.version.Invariants;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.hints.Hints;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class PartitionCleanup {
     private static final System.Logger LOG = System.getLogger(PartitionCleanup.class.getName());
 
-    static final int DROPS_PER_TICK = 8;
+    static final Knob DROPS_PER_TICK = new Knob("partitions dropped in a tick", 8, 1);
     /** A handoff that could not be written is tried again after this time. */
     static final int RETRY_MILLIS = 10_000;
 
@@ -124,7 +125,9 @@ public final class PartitionCleanup {
         failed = false;
         int dropped = 0;
         boolean isPageHandedOff = false;
-        for (int p = toDrop.nextSetBit(0); p >= 0 && dropped < DROPS_PER_TICK; p = toDrop.nextSetBit(p + 1)) {
+        for (int p = toDrop.nextSetBit(0);
+                p >= 0 && dropped < event.knob(DROPS_PER_TICK);
+                p = toDrop.nextSetBit(p + 1)) {
             if (notHandedOff.get(p) && !transferStore.incompletePartitions().isIncomplete(p)) {
                 // One per tick, because each takes an fsync.
                 markIncomplete(p, event);

@@ -277,7 +277,7 @@ final class PartitionTransfer {
     /** Reports a refusal to operators, and starts from the first key if other sources take over. */
     private void refused(ReplicaStatus reason, EventContext event) {
         event.out().transferRefused(proposal, partition, source(), reason);
-        if (sources.refused(reason)) {
+        if (sources.refused(reason, event.cluster().knobs())) {
             after = null;
             missing = List.of();
             digestsFirst = true;

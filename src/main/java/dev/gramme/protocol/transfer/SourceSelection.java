@@ -1,6 +1,8 @@
 package dev.gramme.protocol.transfer;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
  */
 final class SourceSelection {
     /** How often in a row a source may refuse before other owners are asked. That takes some 20 seconds. */
-    private static final int MAX_REFUSALS = 8;
+    private static final Knob MAX_REFUSALS = new Knob("refusals before a source is replaced", 8, 1);
 
     private final List<NodeId> firstSources;
     private final List<NodeId> otherOwners;
@@ -82,9 +84,9 @@ final class SourceSelection {
     }
 
     /** Counts a refusal of the current source. Returns whether other sources have replaced it because of that. */
-    boolean refused(ReplicaStatus reason) {
+    boolean refused(ReplicaStatus reason, Knobs knobs) {
         refusals++;
-        if (refusals < MAX_REFUSALS || isOwnerEvicted) {
+        if (refusals < knobs.of(MAX_REFUSALS) || isOwnerEvicted) {
             return false;
         }
         List<NodeId> replacement = replacementAfter(reason);

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.message.TransactionMessage;
@@ -80,7 +81,7 @@ public final class TransactionLoop implements TransactionCoordinator {
         Long nanos = unfinishedNanos;
         // The transaction may have stayed unfinished for this long after the note. Any longer, and the sweep would have
         // reported it again.
-        long reportedMillis = Sweep.timeoutMillis(environment.view().sites()) * 3 / 2;
+        long reportedMillis = Sweep.timeoutMillis(environment.view().sites(), Knobs.USUAL) * 3 / 2;
         return nanos == null ? null : Math.max(0, (System.nanoTime() - nanos) / 1_000_000 - reportedMillis);
     }
 

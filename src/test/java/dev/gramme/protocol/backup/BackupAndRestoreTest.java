@@ -201,8 +201,8 @@ class BackupAndRestoreTest {
                 .toList();
         NodeId fallback = five.nonOwner(keys.getFirst());
         five.ring.owners(0).forEach(five::down);
-        keys.forEach(key ->
-                five.send(fallback, five.command(key, CausalContext.EMPTY, "v".repeat(HintScan.PAGE_BYTES / 4))));
+        keys.forEach(key -> five.send(
+                fallback, five.command(key, CausalContext.EMPTY, "v".repeat(HintScan.PAGE_BYTES.usual() / 4))));
         List<Key> found = new ArrayList<>();
         for (int page = 1; page <= 3; page++) {
             BackupPage hints = five.backUp(fallback, 0, BackupSection.HINTS, found.isEmpty() ? null : found.getLast())

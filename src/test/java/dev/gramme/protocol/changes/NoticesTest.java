@@ -26,6 +26,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -63,7 +64,8 @@ class NoticesTest implements PartialEffects {
             new Expiries(SELF),
             new Flushes(SELF, LoopPartitions.ALL, outbox, incomplete::contains),
             outbox,
-            requests);
+            requests,
+            Knobs.USUAL);
     private final List<Message> sent = new ArrayList<>();
     private final List<Mutation> drops = new ArrayList<>();
 

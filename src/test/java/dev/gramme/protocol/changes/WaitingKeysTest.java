@@ -18,8 +18,9 @@ class WaitingKeysTest {
         Runnable announce =
                 () -> keys.add(FiveNodes.OWNERS.getFirst(), List.of(Key.of("b", "k")), answers::add, () -> {}, 0);
         announce.run();
-        WaitingKeys.Waiting taken =
-                keys.take(FiveNodes.without().view(), Long.MAX_VALUE).getFirst();
+        WaitingKeys.Waiting taken = keys.take(
+                        Page.MAX_ENTRIES, FiveNodes.without().view(), Long.MAX_VALUE)
+                .getFirst();
         taken.lastNoticed = new Dot(7, 1);
         announce.run();
         keys.putBack(taken);

@@ -9,7 +9,7 @@ import dev.gramme.model.version.RetryWindow;
 public final class NoPurges implements PurgeFences {
     /** Returns the state of such a cluster, in which no bucket has properties of its own. */
     public static ClusterState cluster(ClusterView view) {
-        return new ClusterState(view, Catalogue.EMPTY, new NoPurges(), RetryWindow.DEFAULT);
+        return new ClusterState(view, Catalogue.EMPTY, new NoPurges(), RetryWindow.DEFAULT, Knobs.USUAL);
     }
 
     @Override

@@ -14,7 +14,7 @@ public final class SettableFences implements PurgeFences {
     public PurgeFence observed = PurgeFence.NONE;
 
     public ClusterState cluster(ClusterView view) {
-        return new ClusterState(view, Catalogue.EMPTY, this, RetryWindow.DEFAULT);
+        return new ClusterState(view, Catalogue.EMPTY, this, RetryWindow.DEFAULT, Knobs.USUAL);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.antientropy.ExchangeLimits;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.hints.HintLimits;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 
@@ -20,6 +21,7 @@ public final class PlaneSettings {
     private HintLimits hints;
     private PurgeLimits purges;
     private RetryWindow retryWindow;
+    private Knobs knobs;
 
     private PlaneSettings(DataPlaneSettings base) {
         this.base = base;
@@ -33,6 +35,7 @@ public final class PlaneSettings {
         hints = base.hints();
         purges = base.purges();
         retryWindow = base.retryWindow();
+        knobs = base.knobs();
     }
 
     public static DataPlaneSettings defaults(NodeId self, int loops) {
@@ -96,6 +99,11 @@ public final class PlaneSettings {
         return this;
     }
 
+    public PlaneSettings knobs(Knobs values) {
+        knobs = values;
+        return this;
+    }
+
     public DataPlaneSettings build() {
         return new DataPlaneSettings(
                 self,
@@ -111,6 +119,7 @@ public final class PlaneSettings {
                 hints,
                 purges,
                 base.heapBytes(),
-                retryWindow);
+                retryWindow,
+                knobs);
     }
 }

@@ -12,6 +12,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.PartialEffects;
@@ -36,7 +37,7 @@ class EntryDeliveryTest {
 
     private final List<IndexRequest> sent = new ArrayList<>();
     private final List<Mutation> persisted = new ArrayList<>();
-    private final DeliveryQueue queue = new DeliveryQueue(new EmptyOutboxStore(), entry -> true);
+    private final DeliveryQueue queue = new DeliveryQueue(new EmptyOutboxStore(), entry -> true, Knobs.USUAL);
     private final PendingRequests pending = new PendingRequests();
     private final EntryRequests requests = new EntryRequests(pending);
     /** Of the entry, and of its value. */

@@ -24,6 +24,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.RecordingEffects;
 import dev.gramme.protocol.core.pending.PendingRequests;
@@ -56,7 +57,7 @@ class FailingEntriesTest {
     private final NodeId self = owners.ids.getFirst();
     private final NodeId other = owners.ids.get(1);
     private final MemoryOutbox outbox = new MemoryOutbox();
-    private final DeliveryQueue queue = new DeliveryQueue(outbox, entry -> true);
+    private final DeliveryQueue queue = new DeliveryQueue(outbox, entry -> true, Knobs.USUAL);
     private final PendingRequests pending = new PendingRequests();
     private final EntryRequests requests = new EntryRequests(pending);
     private final EntryDelivery delivery = new EntryDelivery(self, this::get, queue, requests);

@@ -26,6 +26,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.RecordingEffects;
@@ -54,7 +55,7 @@ class PassesTest implements IndexStore {
             LoopPartitions.ALL,
             cluster.view().ring().partitions(),
             this,
-            new DeliveryQueue(new EmptyOutboxStore(), entry -> true),
+            new DeliveryQueue(new EmptyOutboxStore(), entry -> true, Knobs.USUAL),
             new EntryRequests(new PendingRequests()));
     private boolean isIncomplete = true;
     private int checks;
@@ -156,7 +157,7 @@ class PassesTest implements IndexStore {
                 FiveNodes.PARTITION,
                 List.of(step),
                 this,
-                new DeliveryQueue(new EmptyOutboxStore(), entry -> true),
+                new DeliveryQueue(new EmptyOutboxStore(), entry -> true, Knobs.USUAL),
                 new EntryRequests(new PendingRequests()));
         tick(pass);
         return pass;

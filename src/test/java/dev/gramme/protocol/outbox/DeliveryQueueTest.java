@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RecordingEffects;
 import dev.gramme.protocol.core.WriteId;
@@ -23,7 +24,7 @@ class DeliveryQueueTest {
 
     private final MemoryOutbox disk = new MemoryOutbox();
     private final RecordingEffects out = new RecordingEffects();
-    private final DeliveryQueue queue = new DeliveryQueue(disk, entry -> true);
+    private final DeliveryQueue queue = new DeliveryQueue(disk, entry -> true, Knobs.USUAL);
 
     @Test
     void settling_an_update_that_a_newer_one_has_replaced_violates_an_invariant() {

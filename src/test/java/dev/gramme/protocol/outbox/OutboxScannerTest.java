@@ -8,6 +8,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.background.BackgroundBudget;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class OutboxScannerTest {
-    private static final int ENTRIES = OutboxScanner.PAGE + 1;
+    private static final int ENTRIES = OutboxScanner.PAGE.usual() + 1;
 
     private final TreeSet<Key> stored = new TreeSet<>();
     private boolean isUnreadable;
@@ -82,7 +83,7 @@ class OutboxScannerTest {
         IntStream.range(0, 3_000).forEach(i -> stored.add(Key.of("a", i + "k".repeat(1_000))));
         DeliveryQueue other = consumer("b", ENTRIES, null);
         tick(30);
-        assertThat(drain(full)).hasSizeBetween(2_000, 2_100 + OutboxScanner.PAGE);
+        assertThat(drain(full)).hasSizeBetween(2_000, 2_100 + OutboxScanner.PAGE.usual());
         assertThat(drain(other)).hasSize(ENTRIES);
     }
 
@@ -115,7 +116,7 @@ class OutboxScannerTest {
 
     private DeliveryQueue consumer(String bucket, int entries, @Nullable BackgroundBudget budget) {
         IntStream.range(0, entries).forEach(i -> stored.add(Key.of(bucket, "k" + i)));
-        DeliveryQueue queue = new DeliveryQueue(store, entry -> entry.bucket().equals(bucket));
+        DeliveryQueue queue = new DeliveryQueue(store, entry -> entry.bucket().equals(bucket), Knobs.USUAL);
         queue.clusterChanged();
         scanner.add(queue, budget);
         return queue;

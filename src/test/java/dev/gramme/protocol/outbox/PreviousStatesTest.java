@@ -18,6 +18,7 @@ import dev.gramme.protocol.changes.Notices;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RecordingEffects;
 import dev.gramme.protocol.core.WriteId;
@@ -78,7 +79,8 @@ class PreviousStatesTest implements OutboxConsumer {
                         new Expiries(self),
                         new Flushes(self, LoopPartitions.ALL, store, partition -> false),
                         store,
-                        new PendingRequests())
+                        new PendingRequests(),
+                        Knobs.USUAL)
                 .scanTarget();
     }
 }

@@ -17,6 +17,7 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeReply;
@@ -124,7 +125,8 @@ final class PurgeFixture {
                     Views.of(topology, liveness, nonMembers, new TreeMap<>()),
                     Catalogue.EMPTY,
                     fences,
-                    RetryWindow.DEFAULT);
+                    RetryWindow.DEFAULT,
+                    Knobs.USUAL);
             return new EventContext(clusterState, new Now(nanos, nanos / 1_000_000), store);
         }
 

@@ -121,7 +121,7 @@ class PurgeRoundsTest {
                             request.id(), ReplicaStatus.OK, PurgeFence.NONE, PurgeFence.NONE, 1, List.of(0)),
                     leader.event());
         }
-        leader.pass(PurgeRounds.ROUND_TIMEOUT_MILLIS);
+        leader.pass(PurgeRounds.ROUND_TIMEOUT_MILLIS.usual());
         assertEquals(List.of(D), store.reports.getFirst().waitedFor());
     }
 }

@@ -147,7 +147,7 @@ class TombstonePurgeTest {
 
     /** Gives the owners old tombstones of records beneath one key, and returns their number. */
     private int tombstonesForRounds(int rounds) {
-        int keys = rounds * PurgeRound.KEYS_PER_ROUND;
+        int keys = rounds * PurgeRound.KEYS_PER_ROUND.usual();
         VersionSet deleted = Register.alone(new Version(
                 new Dot(7, 1), HybridLogicalClock.firstOf(nodes.wallMillis() - AGE_MILLIS), Content.delete()));
         for (int i = 0; i < keys; i++) {

@@ -21,6 +21,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
@@ -61,10 +62,10 @@ public final class RestoreOperation {
      * A write ends once the present states of its keys have this size, because the merged ones are as large. The index
      * entries that they may have count too.
      */
-    private static final int MAX_MERGED_BYTES = 4 << 20;
+    private static final Knob MAX_MERGED_BYTES = new Knob("states that a restore merges at once", 4 << 20, 1);
 
     /** The keys of a page that spans more partitions are read one by one, which takes hardly more messages. */
-    private static final int MAX_ABSENCE_CHECKS = 8;
+    private static final Knob MAX_ABSENCE_CHECKS = new Knob("absence checks of a restored page", 8, 0);
 
     /**
      * An owner that was down may lack the restored keys, so a bucket's R of 1 is too few. The quorum is not strict,
@@ -209,7 +210,7 @@ public final class RestoreOperation {
             }
         }
         unread.forEach((partition, states) -> {
-            if (unread.size() > MAX_ABSENCE_CHECKS) {
+            if (unread.size() > context.knob(MAX_ABSENCE_CHECKS)) {
                 readUnlessAbsent(page, states, /* areAbsent= */ false);
             } else {
                 List<Key> keys = states.stream().map(Message.KeyState::key).toList();
@@ -257,7 +258,7 @@ public final class RestoreOperation {
     /** Begins the next writes of a page, each as one of its open parts. RESTORED means only that they have begun. */
     private RestoreOutcome merge(Page page, EventContext context) {
         List<Message.KeyState> merged = new ArrayList<>();
-        for (long bytes = 0; bytes < MAX_MERGED_BYTES && !page.merged.isEmpty(); ) {
+        for (long bytes = 0; bytes < context.knob(MAX_MERGED_BYTES) && !page.merged.isEmpty(); ) {
             merged.add(page.merged.pollFirstEntry().getValue());
             Key key = merged.getLast().key();
             Indexes indexes = context.cluster().bucket(key.bucket()).indexes();

@@ -41,6 +41,7 @@ import dev.gramme.protocol.coordinator.put.Offers;
 import dev.gramme.protocol.coordinator.put.PutOperation;
 import dev.gramme.protocol.coordinator.put.WaitingChanges;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.hedge.Hedging;
 import dev.gramme.protocol.core.replica.LocalReplica;
 import dev.gramme.protocol.message.Message;
@@ -65,7 +66,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Coordinator {
     /** Writes over smaller values reserve nothing for them, so they are served even if memory is short. */
-    private static final int UNCOUNTED_BYTES = 16 << 10;
+    private static final Knob UNCOUNTED_BYTES = new Knob("uncounted stored value", 16 << 10, 16);
 
     private static final PutOutcome.Failed NO_FENCES =
             new PutOutcome.Failed(Failure.UNAVAILABLE, "this node has not heard from the other owners: try again");
@@ -134,7 +135,7 @@ public final class Coordinator {
     public void put(long client, PutCommand command, EventContext event) {
         long storedBytes = StoredSize.of(command.key(), command.memory(), event, context);
         // The put holds both the old state and the new one.
-        if (storedBytes > UNCOUNTED_BYTES && !command.memory().take(2 * storedBytes)) {
+        if (storedBytes > event.knob(UNCOUNTED_BYTES) && !command.memory().take(2 * storedBytes)) {
             event.out().putDone(client, PutOutcome.NO_MEMORY);
             return;
         }

@@ -18,6 +18,7 @@ import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.hedge.RequestKind;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GetOperation extends Operation {
     /** How long an answered get waits for the other replicas it has asked, to repair them. */
-    static final int LINGER_MILLIS = 1_000;
+    static final Knob LINGER_MILLIS = new Knob("wait for read repair", 1_000, 1);
 
     /** How often a get checks whether an overloaded owner can be asked. */
     private static final int OVERLOAD_POLL_MILLIS = 20;
@@ -396,7 +397,7 @@ public final class GetOperation extends Operation {
     private void answerRead(EventContext event) {
         phase = Phase.ANSWERED;
         schedule.stop();
-        deadlineNanos = Math.min(deadlineNanos, event.nanosIn(LINGER_MILLIS));
+        deadlineNanos = Math.min(deadlineNanos, event.nanosIn(event.knob(LINGER_MILLIS)));
         VersionSet merged = attempts.result();
         long wallMillis = event.now().wallMillis();
         // Apply the bucket's conflict policy, which may reduce the siblings to one value.

@@ -10,6 +10,7 @@ import dev.gramme.model.request.Reservation;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * memory, or no room among the requests in flight. The client then continues with the next page.
  */
 final class ListedKeyReads {
-    private static final int MAX_IN_FLIGHT = 16;
+    private static final Knob MAX_IN_FLIGHT = new Knob("reads of listed keys", 16, 1);
 
     private final KeyPage page;
     private final boolean withValues;
@@ -89,7 +90,8 @@ final class ListedKeyReads {
             return;
         }
         isStarting = true;
-        while (inFlight < (readsAll ? window.size(MAX_IN_FLIGHT) : MAX_IN_FLIGHT) && isMoreWanted(event)) {
+        int maxInFlight = event.knob(MAX_IN_FLIGHT);
+        while (inFlight < (readsAll ? window.size(maxInFlight) : maxInFlight) && isMoreWanted(event)) {
             int position = next++;
             KeyPage.ListedKey key = page.keys().get(position);
             // A key is certain if all pages agree that it has a value.

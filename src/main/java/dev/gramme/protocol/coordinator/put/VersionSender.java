@@ -8,6 +8,7 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.hedge.Backlog;
 import dev.gramme.protocol.core.hedge.RequestKind;
@@ -31,7 +32,7 @@ final class VersionSender {
      * An answered put extends its wait for a slow replica only if its state is at most this large, because its memory
      * is no longer counted once the client has its answer.
      */
-    private static final int MAX_LINGERING_BYTES = 4 << 10;
+    private static final Knob MAX_LINGERING_BYTES = new Knob("state of a lingering put", 4 << 10, 32);
 
     private final PutOperation put;
     private final Key key;
@@ -124,7 +125,7 @@ final class VersionSender {
      * latency.
      */
     private boolean extendTimer(WriteAttempt attempt, EventContext event) {
-        if (key.isRecord() || StateCodec.sizeHint(state) > MAX_LINGERING_BYTES) {
+        if (key.isRecord() || StateCodec.sizeHint(state) > event.knob(MAX_LINGERING_BYTES)) {
             return false;
         }
         long millis = context.latency().writesOf(attempt.node).underLoadMillis(event.nanos());

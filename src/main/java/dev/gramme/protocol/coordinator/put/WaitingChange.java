@@ -6,6 +6,7 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.SharedVersions;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 
 /**
  * A client's change of a document, such as an increment of a counter, that is queued in {@link WaitingChanges} because
@@ -21,7 +22,7 @@ final class WaitingChange extends Operation {
      * The longest wait for the earlier put, which is more than a healthy cluster needs. After it, the two puts run
      * concurrently.
      */
-    private static final int MAX_WAIT_MILLIS = 100;
+    private static final Knob MAX_WAIT_MILLIS = new Knob("wait of a change for its key", 100, 1);
 
     private final PutRequest request;
     private final CoordinatorContext context;
@@ -32,7 +33,7 @@ final class WaitingChange extends Operation {
         super(id, request.partition(), event.cluster().purgeFences().fence(request.partition()));
         this.request = request;
         this.context = context;
-        this.waitUntilNanos = Math.min(event.nanosIn(MAX_WAIT_MILLIS), request.deadlineNanos());
+        this.waitUntilNanos = Math.min(event.nanosIn(event.knob(MAX_WAIT_MILLIS)), request.deadlineNanos());
     }
 
     PutRequest request() {

@@ -12,6 +12,8 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.CommandCodec;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +39,7 @@ public final class UnsentChanges {
     public static final int MAX_BYTES = 4 << 20;
 
     /** Changes of this size nearly fill a page, which also has their new versions. */
-    private static final int CROWDED_BYTES = 384 << 10;
+    private static final Knob CROWDED_BYTES = new Knob("unsent changes of a crowded key", 384 << 10, 1 << 10);
 
     /** If a change stays unsent for longer, its stream has stalled, and waiting for it would be in vain. */
     private static final int STALLED_MILLIS = 5_000;
@@ -177,9 +179,9 @@ public final class UnsentChanges {
      *
      * @param current the key's present version
      */
-    public boolean isCrowded(Version current, long wallMillis) {
+    public boolean isCrowded(Version current, long wallMillis, Knobs knobs) {
         // The change may be dated by another node's clock. One far in the future must not hold writes up either.
-        return (changes.size() >= CROWDED_BYTES || isFull(current))
+        return (changes.size() >= knobs.of(CROWDED_BYTES) || isFull(current))
                 && Math.abs(wallMillis - ValueChange.readWallMillis(reader())) < STALLED_MILLIS;
     }
 

@@ -5,6 +5,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.hedge.RetryTimeout;
 import dev.gramme.protocol.message.Message;
@@ -35,6 +37,9 @@ public final class PendingRequests {
     /** The shortest timeout of a large request. It outlasts the clients' writes that are queued before it. */
     static final int LARGE_TIMEOUT_MILLIS = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
 
+    /** Lowers the limits of the groups that have one. */
+    private static final Knob MAX_GROUP_BYTES = new Knob("background requests in flight", Integer.MAX_VALUE, 256);
+
     /** The requests in flight, and those that have timed out but whose requester accepts a late reply. */
     private final Map<Long, Request> byId = new LinkedHashMap<>();
 
@@ -42,6 +47,16 @@ public final class PendingRequests {
 
     /** No request times out before this. */
     private long nextTimeoutNanos;
+
+    private final int maxGroupBytes;
+
+    public PendingRequests() {
+        this(Knobs.USUAL);
+    }
+
+    public PendingRequests(Knobs knobs) {
+        this.maxGroupBytes = knobs.of(MAX_GROUP_BYTES);
+    }
 
     private final class Request {
         private final long id;
@@ -164,7 +179,7 @@ public final class PendingRequests {
     }
 
     public Group newGroup(long maxBytes) {
-        return new Group(maxBytes);
+        return new Group(Math.min(maxBytes, maxGroupBytes));
     }
 
     /** Returns a group for small requests whose sender limits their number. */

@@ -3,6 +3,7 @@ package dev.gramme.protocol.dataplane.reads;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.PlaneEffects;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * when its own loads and all those waits have ended.
  */
 final class KeyWait implements KeyLoads.Listener {
-    private static final int MAX_LOADS_IN_FLIGHT = 16;
+    private static final Knob MAX_LOADS_IN_FLIGHT = new Knob("loads of a waiting event", 16, 1);
 
     private final long id;
     private final KeyLoads loads;
@@ -58,7 +59,7 @@ final class KeyWait implements KeyLoads.Listener {
         while (!hasEnded
                 && keys.hasNext()
                 && loadedBytes < ReadWindow.MAX_BYTES
-                && loadsInFlight < window.size(MAX_LOADS_IN_FLIGHT)) {
+                && loadsInFlight < window.size(cluster.knobs().of(MAX_LOADS_IN_FLIGHT))) {
             Key key = keys.next();
             if (loads.isOnDisk(key, cluster)) {
                 loadsInFlight++;

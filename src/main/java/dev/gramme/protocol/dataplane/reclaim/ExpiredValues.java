@@ -13,6 +13,7 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteId;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Searches one data loop's partitions for expired values, pass after pass, and frees their bytes. Not thread-safe. */
 public final class ExpiredValues {
-    private static final int PAGE_KEYS = 256;
+    private static final Knob PAGE_KEYS = new Knob("page of expired values", 256, 1);
     private static final int PAGE_BYTES = 512 << 10;
 
     private final NodeId self;
@@ -192,7 +193,8 @@ public final class ExpiredValues {
             Found found = page.poll(
                     partition,
                     () -> new Found(
-                            store.expiredValues(partition, after, maxBytes, PAGE_KEYS, expiredMillis), expiredMillis),
+                            store.expiredValues(partition, after, maxBytes, event.knob(PAGE_KEYS), expiredMillis),
+                            expiredMillis),
                     event);
             if (found != null && !isHurried) {
                 charge(found.candidates, maxBytes, event);

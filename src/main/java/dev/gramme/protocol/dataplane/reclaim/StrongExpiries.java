@@ -6,6 +6,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.version.Stub;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.background.ReclaimPace;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.replica.ReplicaStore;
@@ -15,7 +16,7 @@ import java.util.Queue;
 
 /** Reads the expired strong values of one partition, so that their proposer deletes them. Not thread-safe. */
 final class StrongExpiries {
-    private static final int MAX_READS = 64;
+    private static final Knob MAX_READS = new Knob("reads of expired strong keys", 64, 1);
     private static final int MAX_BYTES_IN_FLIGHT = 512 << 10;
 
     private final Coordinator coordinator;
@@ -52,7 +53,7 @@ final class StrongExpiries {
             // them to the next pass.
             waiting.clear();
         }
-        while (!waiting.isEmpty() && reads < MAX_READS && bytesInFlight < MAX_BYTES_IN_FLIGHT) {
+        while (!waiting.isEmpty() && reads < event.knob(MAX_READS) && bytesInFlight < MAX_BYTES_IN_FLIGHT) {
             read(waiting.remove(), event);
         }
     }
