@@ -13,7 +13,7 @@ run_seeds() {
   if [[ " $* " == *" --branches "* ]]; then
     local agent
     agent="$(tr : '\n' <"$root/target/test-libraries" | grep 'org\.jacoco\.agent.*-runtime\.jar$')"
-    flags+=("-javaagent:$agent=output=none,includes=dev.gramme.protocol.*")
+    flags+=("-javaagent:$agent=output=none,includes=dev.gramme.model.*:dev.gramme.protocol.*")
     cd "$root" || exit
   fi
   exec "$JAVA_HOME/bin/java" "${flags[@]}" \

@@ -58,7 +58,7 @@ public final class Campaign implements Callable<Integer> {
             description = "Reduce this failing seed to the faults and clients that matter.")
     private @Nullable Long shrunk;
 
-    @Option(names = "--branches", description = "Report the branches of the protocol that seeds and unit tests take.")
+    @Option(names = "--branches", description = "Report the branches that no seed reaches, and the rare ones.")
     private boolean measuresBranches;
 
     @Option(names = "--help", usageHelp = true, description = "Show this help.")
@@ -88,6 +88,7 @@ public final class Campaign implements Callable<Integer> {
         }
         BranchMeasurement branches = new BranchMeasurement();
         int status = report(runAll(branches::seedEnded));
+        branches.reportUnreached();
         boolean testsPass = branches.runUnitTests();
         branches.report();
         return testsPass ? status : 1;

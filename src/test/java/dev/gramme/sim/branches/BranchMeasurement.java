@@ -23,6 +23,7 @@ public final class BranchMeasurement {
     private static final Path DIRECTORY = Path.of("target/branches");
     private static final Path SEEDS = DIRECTORY.resolve("seeds.exec");
     private static final Path TESTS = DIRECTORY.resolve("tests.exec");
+    private static final Path UNREACHED_LINES = DIRECTORY.resolve("unreached.txt");
     private static final Path RARE_LINES = DIRECTORY.resolve("rare.txt");
 
     private final IAgent agent = RT.getAgent();
@@ -40,17 +41,25 @@ public final class BranchMeasurement {
         }
     }
 
-    /** Runs the protocol's unit tests, except for the models, which don't use its code. Returns whether they pass. */
+    public void reportUnreached() throws IOException {
+        UnreachedBranches unreached = new UnreachedBranches(new BranchSamples(SEEDS));
+        Files.write(UNREACHED_LINES, unreached.lines());
+        System.out.println(unreached.summary() + ". Their lines are in " + UNREACHED_LINES);
+    }
+
+    /** Runs the unit tests, except for the protocol's models, which don't use its code. Returns whether they pass. */
     public boolean runUnitTests() throws IOException {
-        System.out.println("Running the unit tests of the protocol");
+        System.out.println("Running the unit tests of the model and the protocol");
         SummaryGeneratingListener listener = new SummaryGeneratingListener();
         LauncherFactory.create()
                 .execute(
                         LauncherDiscoveryRequestBuilder.request()
-                                .selectors(DiscoverySelectors.selectPackage("dev.gramme.protocol"))
+                                .selectors(
+                                        DiscoverySelectors.selectPackage("dev.gramme.model"),
+                                        DiscoverySelectors.selectPackage("dev.gramme.protocol"))
                                 .filters(
                                         ClassNameFilter.includeClassNamePatterns(".*Test"),
-                                        ClassNameFilter.excludeClassNamePatterns(".*\\.model\\..*"))
+                                        ClassNameFilter.excludeClassNamePatterns(".*\\.protocol\\..*\\bmodel\\..*"))
                                 .build(),
                         listener);
         Files.write(TESTS, agent.getExecutionData(/* reset= */ true));

@@ -1,30 +1,21 @@
 package dev.gramme.sim.branches;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jacoco.core.analysis.Analyzer;
-import org.jacoco.core.analysis.CoverageBuilder;
 import org.jacoco.core.analysis.ICounter;
 import org.jacoco.core.analysis.ILine;
 import org.jacoco.core.analysis.ISourceFileCoverage;
 import org.jacoco.core.data.ExecutionDataStore;
 
-/** Tells, by package and by line, how many branches of the protocol were taken, and by what. */
+/** Tells, by package and by line, how many branches of the {@link DecidingCode} were taken, and by what. */
 final class BranchReport {
-    private static final String PACKAGE = "dev/gramme/protocol/";
-    private static final Path CLASSES = Path.of("target/classes", PACKAGE);
-    private static final Path SOURCES = Path.of("src/main/java", PACKAGE);
-
     /** A branch is rare if fewer seeds take it, and no unit test does. */
     private static final int ENOUGH_SEEDS = 5;
 
@@ -65,21 +56,13 @@ final class BranchReport {
     }
 
     private static Column column(ToIntFunction<ICounter> count, ExecutionDataStore... hits) throws IOException {
-        ExecutionDataStore all = new ExecutionDataStore();
-        Stream.of(hits).forEach(some -> some.accept(all));
-        CoverageBuilder coverage = new CoverageBuilder();
-        new Analyzer(all, coverage).analyzeAll(CLASSES.toFile());
-        SortedMap<String, ISourceFileCoverage> files = new TreeMap<>();
-        for (ISourceFileCoverage file : coverage.getSourceFiles()) {
-            files.put((file.getPackageName() + "/" + file.getName()).substring(PACKAGE.length()), file);
-        }
-        return new Column(files, count);
+        return new Column(DecidingCode.coverage(hits), count);
     }
 
     List<String> packages() {
         List<String> rows = new ArrayList<>(List.of(row(columns.keySet().stream(), "package")));
         rare.files.keySet().stream()
-                .map(file -> file.substring(0, file.indexOf('/') + 1))
+                .map(DecidingCode::packageOf)
                 .distinct()
                 .forEach(name -> rows.add(counts(column -> column.ofPackage(name), name)));
         rows.add(counts(column -> column.ofPackage(""), "all"));
@@ -89,7 +72,7 @@ final class BranchReport {
     List<String> rareLines() throws IOException {
         List<String> rows = new ArrayList<>(List.of(row(columns.keySet().stream(), "line")));
         for (String file : rare.files.keySet()) {
-            List<String> source = Files.readAllLines(SOURCES.resolve(file));
+            List<String> source = DecidingCode.linesOf(file);
             for (int i = 0; i < source.size(); i++) {
                 int number = i + 1;
                 // Static initialisers run in only one seed.

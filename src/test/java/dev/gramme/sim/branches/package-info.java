@@ -1,2 +1,2 @@
-/** Measures which branches of the protocol the seeds and the unit tests take, with JaCoCo. */
+/** Measures which branches of the deciding code the seeds and the unit tests take, with JaCoCo. */
 package dev.gramme.sim.branches;
