@@ -18,6 +18,7 @@ import dev.gramme.sim.checks.UpkeepRunsByItself;
 import dev.gramme.sim.checks.VersionRisesSafely;
 import dev.gramme.sim.checks.history.Checker;
 import dev.gramme.sim.checks.history.DotsAreUnique;
+import dev.gramme.sim.clients.BucketQuorums;
 import dev.gramme.sim.clients.FinalReads;
 import dev.gramme.sim.clients.SteadyClient;
 import dev.gramme.sim.clients.documents.AgingClient;
@@ -251,6 +252,9 @@ public final class Simulation {
 
     private void setUpBuckets() {
         setUpBucket(Bucket.LAST_WRITE_WINS, ConflictPolicy.LAST_WRITE_WINS);
+        if (cluster.bucketQuorums().of(Bucket.SIBLINGS) != null) {
+            setUpBucket(Bucket.SIBLINGS, ConflictPolicy.SIBLINGS);
+        }
         if (cluster.scenario().has(Feature.DOCUMENTS)) {
             setUpLater(Bucket.DOCUMENTS, ConflictPolicy.MERGE);
         }
@@ -272,7 +276,7 @@ public final class Simulation {
     }
 
     private void setUpBucket(String bucket, ConflictPolicy policy) {
-        int quorum = cluster.quorums().ofBuckets();
+        BucketQuorums.Choice quorums = cluster.quorums().of(bucket);
         SimNode first = cluster.nodes().getFirst();
         if (first.process() != null) {
             first.process()
@@ -280,7 +284,7 @@ public final class Simulation {
                             1,
                             BucketProperties.builder(bucket)
                                     .policy(policy)
-                                    .quorums(quorum, quorum)
+                                    .quorums(quorums.r(), quorums.w())
                                     .quorum(cluster.quorums().typeFor(policy))
                                     .build()));
         }

@@ -14,6 +14,7 @@ public final class ActiveFaults {
         NetworkConditions network = cluster.network().conditions();
         return network.dropShare() > 0
                 || network.delayShare() > 0
+                || cluster.network().holdsMessages()
                 || !cluster.network().splits().isEmpty()
                 || cluster.rings().settled().memberIds().stream()
                         .map(cluster::node)

@@ -56,8 +56,7 @@ public final class Recoveries {
             }
             observePause(node, now);
         }
-        if (!cluster.network().splits().isEmpty()
-                || !cluster.network().conditions().isReliable()) {
+        if (!cluster.network().splits().isEmpty() || !cluster.network().isReliable()) {
             networkFaultNanos = now;
         }
     }
@@ -114,7 +113,7 @@ public final class Recoveries {
 
     private boolean hasBeenCalm(long nanos) {
         return !isWithin(cluster.undisturbedSinceNanos(), nanos + farNanos())
-                && cluster.network().conditions().isReliable()
+                && cluster.network().isReliable()
                 && cluster.network().splits().stream().allMatch(Cut::isClean);
     }
 

@@ -12,6 +12,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.changes.ChangeStreams;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.client.LocalClient;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.cluster.NodeProcess;
@@ -32,6 +33,11 @@ public record StreamsOfProcess(SimNode node, NodeProcess process, BiConsumer<Nod
                 node.cluster().tampering().changes(this),
                 Long.toString(bootId),
                 ByteBudget.BASE_HEAP_BYTES);
+    }
+
+    @Override
+    public Knobs knobs() {
+        return node.cluster().limits().knobs();
     }
 
     @Override

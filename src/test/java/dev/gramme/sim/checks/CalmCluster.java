@@ -14,7 +14,7 @@ record CalmCluster(SimCluster cluster) {
     }
 
     boolean isNetworkReliable() {
-        return cluster.network().conditions().isReliable()
+        return cluster.network().isReliable()
                 && !cluster.scenario().has(Fault.LAGGING_SITES)
                 && !cluster.scenario().has(Fault.LOSE_VERSIONS);
     }

@@ -13,6 +13,7 @@ import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.sim.clients.BucketQuorums;
 import dev.gramme.sim.cluster.RareCase;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
@@ -105,7 +106,10 @@ public final class SloppyReadsSeeOwners extends LiveChecker {
             OwnersCopies copies = new OwnersCopies(cluster, get.key(), view.ring());
             Set<NodeId> able = new TreeSet<>(copies.owners());
             able.removeIf(owner -> !view.isReadable(owner));
-            int r = options.r() == 0 ? Math.min(2, cluster.bucketQuorum()) : options.r();
+            int ofBucket = cluster.bucketQuorums().of(get.key().bucket()) instanceof BucketQuorums.Choice choice
+                    ? choice.r()
+                    : cluster.bucketQuorum();
+            int r = options.r() == 0 ? ofBucket : options.r();
             long lateNanos =
                     reader.now().nanos() + Math.min(TIMEOUT_MILLIS, options.timeoutMillis() / 2) * Timeline.MILLI;
             return new Pending(

@@ -124,9 +124,7 @@ public final class TimeFollowsMajority extends LiveChecker {
         isMisled = (isMisled && !isCalm) || running.stream().anyMatch(each -> areMostWrong(membersOf(each)));
         readingErrorMillis = Math.max(
                 isCalm ? 0 : readingErrorMillis,
-                cluster.network().conditions().isReliable()
-                        ? 2L * cluster.sites().roundTripMillis()
-                        : POLL_MILLIS);
+                cluster.network().isReliable() ? 2L * cluster.sites().roundTripMillis() : POLL_MILLIS);
         for (NodeProcess process : running) {
             observe(process, false);
             if (members.contains(process.node())) {

@@ -56,6 +56,30 @@ public final class WritesStayReadable extends LiveChecker {
             checkReadable(
                     write, partition, reader.node(), reader.view().ring(), null, "when " + by + " acknowledged it");
         }
+        checkEvictedOwner(write, partition);
+    }
+
+    /**
+     * An evicted owner that is only cut off goes on serving strict reads with R = 1 from its own copy. Those must show
+     * a strict write with W = N.
+     */
+    private void checkEvictedOwner(AcknowledgedWrite write, int partition) {
+        Ring newest = cluster.rings().settled();
+        if (write.strict
+                && cluster.quorums().nodes(write.w, true, newest) >= newest.replicas()
+                && newest.evictedOwner(partition) instanceof NodeId evicted
+                && cluster.node(evicted).process() instanceof NodeProcess unaware
+                && unaware.view().isCurrent()
+                && unaware.view().ring().version() < newest.version()
+                && unaware.view().ring().owns(evicted, partition)
+                && countsForReads(cluster, evicted, partition)
+                && mustBeFound(write)
+                && holders(write, List.of(evicted), null).isEmpty()) {
+            addFinding(
+                    write,
+                    "was written at W=" + write.w + ", but the evicted " + evicted + " serves reads without it",
+                    "when it was acknowledged");
+        }
     }
 
     /** Checks all writes of the partitions whose owners differ when a node starts to read by another ring. */
@@ -153,16 +177,7 @@ public final class WritesStayReadable extends LiveChecker {
 
     private void checkReadable(
             AcknowledgedWrite write, int partition, NodeId reader, Ring ring, @Nullable NodeId without, String when) {
-        if (!write.strict
-                || !judges(cluster.history()
-                        .losses()
-                        .excuseForMissing(
-                                Holdings.withVersion(write.key, write.dot),
-                                write.w,
-                                write.askedNanos,
-                                write.answeredNanos,
-                                nowNanos(),
-                                nowNanos()))) {
+        if (!write.strict || !mustBeFound(write)) {
             return;
         }
         List<NodeId> owners = new ArrayList<>(ring.owners(partition));
@@ -210,6 +225,18 @@ public final class WritesStayReadable extends LiveChecker {
 
     private void addFinding(AcknowledgedWrite write, String what, String when) {
         addFinding(write.dot + " of " + write.key + " " + what + " " + when);
+    }
+
+    private boolean mustBeFound(AcknowledgedWrite write) {
+        return judges(cluster.history()
+                .losses()
+                .excuseForMissing(
+                        Holdings.withVersion(write.key, write.dot),
+                        write.w,
+                        write.askedNanos,
+                        write.answeredNanos,
+                        nowNanos(),
+                        nowNanos()));
     }
 
     private boolean mustSurvive(AcknowledgedWrite write) {

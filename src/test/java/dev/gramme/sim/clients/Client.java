@@ -20,6 +20,7 @@ import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.CausalPast;
 import dev.gramme.sim.history.VersionLedger;
 import dev.gramme.sim.history.Write;
+import dev.gramme.sim.scenario.Feature;
 import dev.gramme.sim.scenario.Workload;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -40,6 +41,11 @@ public final class Client {
     /** Share of acknowledgements that get lost on their way, so that the client retries a write that was done. */
     private static final double LOST_ANSWER_SHARE = 0.05;
 
+    private static final double CHAIN_SHARE = 0.02;
+
+    /** So many that the writer's context gets long ranges, or more ranges than it may keep. */
+    private static final int CHAIN_WRITES = 24;
+
     /** The pause before an attempt, the longest deadline and the grace period. */
     private static final long MAX_ATTEMPT_NANOS = 3_800 * Timeline.MILLI;
 
@@ -51,7 +57,7 @@ public final class Client {
     private final RecordedRequests requests;
     private final boolean strict;
     private final int strictR;
-    private final int strictW;
+    private final boolean prefersBucketQuorums;
     private final boolean isLocal;
     private final boolean getsShortContexts;
     /** Has a stream of its own, so that times to live do not shift other random decisions. */
@@ -60,6 +66,12 @@ public final class Client {
     private final Randomness lostAnswerRandom;
 
     private final SortedMap<Key, List<CausalPast>> pasts = new TreeMap<>();
+    /** Decides when a chain of writes begins. */
+    private final Randomness chainRandom;
+
+    /** How many more writes follow at once, each with the context that the one before has returned. */
+    private int chainLeft;
+
     private boolean finished;
 
     public Client(SimCluster cluster, int number) {
@@ -70,11 +82,12 @@ public final class Client {
         this.random = cluster.random().fork("client " + name);
         this.ttlRandom = random.fork("lives");
         this.lostAnswerRandom = random.fork("answers");
+        this.chainRandom = random.fork("chains");
         this.workload = cluster.workload();
         this.strict = random.chance(workload.strictShare());
         int replicas = cluster.scenario().replicas();
-        this.strictR = random.chance(0.7) ? cluster.bucketQuorum() : 1 + random.below(replicas);
-        this.strictW = replicas + 1 - strictR;
+        this.prefersBucketQuorums = random.chance(0.7);
+        this.strictR = prefersBucketQuorums ? cluster.bucketQuorum() : 1 + random.below(replicas);
         this.isLocal = number % 2 == 0;
         this.getsShortContexts = number % 3 == 1;
     }
@@ -94,6 +107,8 @@ public final class Client {
         }
         Key key = pickKey();
         List<CausalPast> known = pasts.getOrDefault(key, List.of());
+        boolean beginsChain = cluster.scenario().has(Feature.LONG_CONTEXTS) && chainRandom.chance(CHAIN_SHARE);
+        chainLeft = beginsChain ? CHAIN_WRITES : 0;
         if (random.chance(0.02)) {
             explain(key);
         } else if (random.chance(workload.readShare())) {
@@ -176,8 +191,13 @@ public final class Client {
         }
         requests.put(process, write, options(process, write.key(), write.seen()), outcome -> {
             if (outcome instanceof PutOutcome.Written written && !lostAnswerRandom.chance(LOST_ANSWER_SHARE)) {
-                remember(write, written);
-                begin();
+                CausalPast past = pastAfter(write, written);
+                remember(write.key(), past);
+                if (chainLeft-- > 0 && !finished) {
+                    write(write.key(), false, past);
+                } else {
+                    begin();
+                }
             } else if (number < MAX_ATTEMPTS
                     && !finished
                     && timeline.nowNanos() < untilNanos - MAX_ATTEMPT_NANOS
@@ -190,10 +210,10 @@ public final class Client {
     }
 
     /**
-     * Remembers what the writer has seen after this answer: everything it had seen before, and its own version if the
+     * Returns what the writer has seen after this answer: everything it had seen before, and its own version if the
      * context covers it. The context leaves the version out where it would also cover a concurrent sibling.
      */
-    private void remember(Write write, PutOutcome.Written written) {
+    private CausalPast pastAfter(Write write, PutOutcome.Written written) {
         BitSet versions = (BitSet) write.seen().versions().clone();
         BitSet writes = (BitSet) write.seen().writes().clone();
         CausalContext context = written.context();
@@ -205,12 +225,12 @@ public final class Client {
             writes.set(write.number());
         }
         CausalPast past = new CausalPast(context, written.time(), written.coordinator(), versions, writes);
-        remember(write.key(), context.covers(written.dot()) ? asReceived(write.key(), past, written.dot()) : past);
+        return context.covers(written.dot()) ? asReceived(write.key(), past, written.dot()) : past;
     }
 
     /** A shortened context must replace all that the whole one would. */
     private CausalPast asReceived(Key key, CausalPast past, Dot version) {
-        if (!getsShortContexts) {
+        if (!getsShortContexts && !past.clientContext().isLong()) {
             return past;
         }
         ConflictPolicy policy = Bucket.isLastWriteWins(key) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
@@ -228,15 +248,16 @@ public final class Client {
 
     private RequestOptions options(NodeProcess process, Key key, CausalPast past) {
         return cluster.sites()
-                .adapted(cluster.quorums().inBucket(key, process.node(), optionsInOneSite(past)), isLocal);
+                .adapted(cluster.quorums().inBucket(key, process.node(), optionsInOneSite(key, past)), isLocal);
     }
 
-    private RequestOptions optionsInOneSite(CausalPast past) {
+    private RequestOptions optionsInOneSite(Key key, CausalPast past) {
         int timeoutMillis = List.of(700, 1_500, 3_000).get(random.below(3));
         if (strict) {
+            BucketQuorums.Choice quorums = strictQuorums(key);
             return RequestOptions.STRICT
-                    .withR(strictR)
-                    .withW(strictW)
+                    .withR(quorums.r())
+                    .withW(quorums.w())
                     .withTimeoutMillis(timeoutMillis)
                     .withPreferred(past.fastest());
         }
@@ -249,7 +270,16 @@ public final class Client {
                 .withPreferred(past.fastest());
     }
 
-    /** Returns 0 for the bucket's quorum. */
+    private BucketQuorums.Choice strictQuorums(Key key) {
+        int replicas = cluster.scenario().replicas();
+        return prefersBucketQuorums
+                        && cluster.bucketQuorums().of(key.bucket()) instanceof BucketQuorums.Choice chosen
+                        && chosen.r() + chosen.w() > replicas
+                ? chosen
+                : new BucketQuorums.Choice(strictR, replicas + 1 - strictR);
+    }
+
+    /** Returns 0 for the usual quorum. */
     private int quorum() {
         if (random.chance(workload.weakQuorumShare())) {
             return 1;

@@ -6,6 +6,7 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Quorum;
+import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -31,6 +32,12 @@ public record ClientQuorums(SimCluster cluster) {
         return areNumbers() ? cluster.bucketQuorum() : BucketProperties.DEFAULT_QUORUM;
     }
 
+    /** Returns the same for a bucket whose quorums an operator may have chosen. */
+    public BucketQuorums.Choice of(String bucket) {
+        return Objects.requireNonNullElseGet(
+                cluster.bucketQuorums().of(bucket), () -> new BucketQuorums.Choice(ofBuckets(), ofBuckets()));
+    }
+
     /** Returns the quorum type with which a bucket is set up. */
     public BucketQuorum typeFor(ConflictPolicy policy) {
         return policy == ConflictPolicy.LAST_WRITE_WINS && mayBeStrict() ? BucketQuorum.STRICT : BucketQuorum.SLOPPY;
@@ -48,11 +55,21 @@ public record ClientQuorums(SimCluster cluster) {
     }
 
     public PutCommand sent(PutCommand put) {
-        return areNumbers() ? put : put.withOptions(sent(put.options()));
+        RequestOptions options = sent(put.key(), put.options());
+        return options.equals(put.options()) ? put : put.withOptions(options);
     }
 
     public GetCommand sent(GetCommand get) {
-        return areNumbers() ? get : get.withOptions(sent(get.options()));
+        return get.withOptions(sent(get.key(), get.options()));
+    }
+
+    public Renewal sent(Renewal renewal) {
+        RequestOptions options = cluster.bucketQuorums().sent(renewal.key().bucket(), renewal.options());
+        return new Renewal(renewal.key(), renewal.replicaState(), renewal.fence(), options);
+    }
+
+    private RequestOptions sent(Key key, RequestOptions asked) {
+        return areNumbers() ? cluster.bucketQuorums().sent(key.bucket(), asked) : sent(asked);
     }
 
     public ListCommand sent(ListCommand list) {

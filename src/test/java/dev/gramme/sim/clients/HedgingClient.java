@@ -77,7 +77,7 @@ public final class HedgingClient {
                 cluster.history().write(HedgesKeepLaterWrites.CLIENT, key, random.chance(0.15), CausalPast.NOTHING, 0);
         boolean isBlind = left == longBurst || random.chance(0.3);
         HedgedWrite.Handler handler = (process, dated, reply) -> {
-            PutCommand command = RecordedRequests.command(write, dated);
+            PutCommand command = new RecordedRequests(cluster, write.client()).command(write, dated);
             if (isBlind) {
                 process.put(command, reply);
             } else {

@@ -90,11 +90,7 @@ public final class RecordBatcher {
         List<Boolean> acknowledged = new ArrayList<>();
         for (Write write : batch) {
             requests.send(
-                    process,
-                    write,
-                    options,
-                    reply -> puts.put(RecordedRequests.command(write, options), reply),
-                    outcome -> {
+                    process, write, options, reply -> puts.put(requests.command(write, options), reply), outcome -> {
                         acknowledged.add(outcome instanceof PutOutcome.Written);
                         if (acknowledged.size() == batch.size()
                                 && acknowledged.contains(false)

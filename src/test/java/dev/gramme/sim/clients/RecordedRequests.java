@@ -1,5 +1,6 @@
 package dev.gramme.sim.clients;
 
+import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -10,6 +11,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Stub;
+import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Timeline;
@@ -75,15 +77,19 @@ public final class RecordedRequests {
         send(process, write, options, reply -> process.put(command(write, options), reply), then);
     }
 
-    static PutCommand command(Write write, RequestOptions options) {
+    /** The context goes through its token, as it does between a node and a client. */
+    PutCommand command(Write write, RequestOptions options) {
+        ContextToken tokens = cluster.tokens();
+        ClientContext context = tokens.decode(
+                write.key(), tokens.encode(write.key(), write.seen().clientContext()));
         // Most values that expire are large enough to become stubs.
         String padding = " ".repeat(write.ttlSeconds() > 0 && write.number() % 4 != 0 ? Stub.MIN_BYTES : 0);
         Content content =
                 write.delete() ? Content.delete() : Content.value(Bytes.utf8(write.name() + padding), "text/plain");
         return new PutCommand(
                 write.key(),
-                write.seen().context(),
-                write.seen().time(),
+                context.seen(),
+                context.time(),
                 content.withIdempotencyKey(Bytes.utf8(write.name())),
                 options.withTtlSeconds(write.ttlSeconds()));
     }

@@ -72,6 +72,7 @@ final class EffectRunner {
     }
 
     void run(int loop, Effect effect) {
+        cluster.effectBegins(node.id(), effect);
         if (effect instanceof ControlEffect ofControl) {
             runControl(ofControl);
         } else {

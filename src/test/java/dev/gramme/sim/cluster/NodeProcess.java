@@ -384,7 +384,10 @@ public final class NodeProcess {
 
     public void renew(Renewal renewal, Consumer<PutOutcome> answer) {
         int loop = loopOf(renewal.key());
-        post(loop, new DataEvent.Renew(requests.put(loop, answer), renewal));
+        post(
+                loop,
+                new DataEvent.Renew(
+                        requests.put(loop, answer), cluster.quorums().sent(renewal)));
     }
 
     public void get(GetCommand command, Consumer<GetOutcome> client) {

@@ -9,9 +9,11 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.ExchangeLimits;
+import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.controlplane.ControlPlane;
 import dev.gramme.protocol.controlplane.ControlSettings;
+import dev.gramme.protocol.core.Effect;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.DataPlaneSettings;
@@ -43,6 +45,7 @@ import dev.gramme.sim.checks.SloppyReadsSeeOwners;
 import dev.gramme.sim.checks.TimeFollowsMajority;
 import dev.gramme.sim.checks.VotesAreDurable;
 import dev.gramme.sim.checks.WritesStayReadable;
+import dev.gramme.sim.clients.BucketQuorums;
 import dev.gramme.sim.clients.BulkDeleter;
 import dev.gramme.sim.clients.ClientQuorums;
 import dev.gramme.sim.disk.DiskContents;
@@ -69,6 +72,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -101,6 +105,8 @@ public final class SimCluster {
     private final SimNetwork network;
     private final History history;
     private final Limits limits;
+    private final BucketQuorums bucketQuorums;
+    private final ContextToken tokens = new ContextToken(Bytes.utf8("the key of a simulated cluster"));
     private final NodePool pool;
     private final int loops;
     private final HintLimits hintLimits;
@@ -140,6 +146,7 @@ public final class SimCluster {
     private long lastDisturbedNanos;
     private boolean hasStrongBucket;
     private Consumer<SimNode> onWaitingWrite = node -> {};
+    private BiConsumer<NodeId, Effect> onEffect = (node, effect) -> {};
     private final CatalogueKeepsChanges catalogue = new CatalogueKeepsChanges();
 
     public SimCluster(Scenario scenario, long seed, Tampering tampering, Trace trace) {
@@ -149,7 +156,8 @@ public final class SimCluster {
         this.random = new Randomness(seed);
         this.trace = trace;
         this.network = new SimNetwork(timeline, trace, random.fork("network"));
-        this.limits = new Limits(scenario, random.fork("limits"));
+        this.limits = new Limits(scenario, random.fork("limits"), note -> trace.note(timeline.nowNanos(), note));
+        this.bucketQuorums = new BucketQuorums(this);
         this.history = new History(scenario.replicas(), scenario.maxUnsyncedNanos());
         Randomness shape = random.fork("shape");
         this.pool = new NodePool(this, shape);
@@ -610,9 +618,17 @@ public final class SimCluster {
                 siteLatency);
     }
 
-    /** Returns R and W of both buckets. */
+    /** Returns the R and W that a client means if it names none. */
     public int bucketQuorum() {
         return Math.min(2, scenario.replicas());
+    }
+
+    public BucketQuorums bucketQuorums() {
+        return bucketQuorums;
+    }
+
+    public ContextToken tokens() {
+        return tokens;
     }
 
     public ClientQuorums quorums() {
@@ -710,6 +726,15 @@ public final class SimCluster {
         Consumer<SimNode> action = onWaitingWrite;
         onWaitingWrite = node -> {};
         action.accept(proposer);
+    }
+
+    /** Shows the watcher each effect of each node, before it is carried out. */
+    public void watchEffects(BiConsumer<NodeId, Effect> watcher) {
+        onEffect = watcher;
+    }
+
+    void effectBegins(NodeId node, Effect effect) {
+        onEffect.accept(node, effect);
     }
 
     /** Records that a fault has just begun or ended. */

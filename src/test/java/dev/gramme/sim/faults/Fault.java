@@ -207,7 +207,11 @@ public enum Fault {
     /** One node, and then all, run on the volumes of another installation for a while. */
     FOREIGN_VOLUMES,
     /** A member gets another zone. */
-    CHANGE_ZONE;
+    CHANGE_ZONE,
+    /** Single messages of some types are held for seconds, while later ones pass. */
+    STRAGGLERS,
+    /** A node crashes, pauses, is cut off or fills its disk just when it takes one of the {@link RarePaths}. */
+    SECOND_FAULTS;
 
     /** With any of these, the cluster follows a StatefulSet. */
     public static final List<Fault> OF_PODS =

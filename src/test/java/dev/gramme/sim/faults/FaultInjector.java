@@ -13,6 +13,7 @@ import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.network.NetworkConditions;
 import dev.gramme.sim.network.NetworkPartition;
+import dev.gramme.sim.network.Stragglers;
 import dev.gramme.sim.scenario.Feature;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,6 +104,12 @@ public final class FaultInjector {
                 flap(new NetworkPartition(pickNodes(dice, 1), false), dice);
             } else if (fault == Fault.BROKEN_LINK) {
                 new BrokenLinks(cluster, () -> healed, dice).begin();
+            } else if (fault == Fault.STRAGGLERS) {
+                long endNanos = timeline.nowNanos() + cluster.scenario().faultSeconds() * Timeline.SECOND;
+                cluster.network().hold(new Stragglers(dice, endNanos));
+            } else if (fault == Fault.SECOND_FAULTS) {
+                Randomness kinds = dice.fork("kinds");
+                cluster.watchEffects(new RarePaths(timeline, dice, (node, path) -> strike(node, path, kinds))::observe);
             } else if (fault == Fault.ROLLING_UPGRADE) {
                 cluster.upgrade().begin(() -> healed);
             } else if (fault == Fault.PAUSES_IN_TURN) {
@@ -151,6 +158,25 @@ public final class FaultInjector {
                 repeat(fault, dice);
             }
         }
+    }
+
+    /** Begins a short fault after the node's present event, or up to a few fsyncs later. Returns its length. */
+    private long strike(NodeId id, String path, Randomness dice) {
+        long nanos = 100 * Timeline.MILLI + dice.exponential(700 * Timeline.MILLI);
+        timeline.after(dice.chance(0.5) ? 0 : dice.exponential(3 * Timeline.MILLI), () -> {
+            SimNode node = cluster.node(id);
+            if (healed || !node.isWorking()) {
+                return;
+            }
+            node.note("is struck after " + path);
+            switch (dice.below(5)) {
+                case 0 -> applyFor(nanos, node::pause, node::resume);
+                case 1 -> split(new NetworkPartition(new TreeSet<>(List.of(id)), false), nanos);
+                case 2 -> applyFor(nanos, node::fillDisk, node::freeDisk);
+                default -> crashFor(node, nanos);
+            }
+        });
+        return nanos;
     }
 
     private void cutSites(Randomness dice) {
@@ -305,6 +331,8 @@ public final class FaultInjector {
                     LOSE_VERSIONS,
                     EVICT,
                     EVICT_AUTOMATICALLY,
+                    STRAGGLERS,
+                    SECOND_FAULTS,
                     RETURN_AFTER_REMOVAL -> {}
             case SCALE_PODS, DELETE_PODS, EVICT_PODS, CRASH_PODS, STALL_PODS, FLAKY_API ->
                 cluster.statefulSet().orElseThrow().inject(fault, node, nanos);
@@ -466,8 +494,9 @@ public final class FaultInjector {
         cluster.trace().note(timeline.nowNanos(), "*** healed");
         cluster.disturbed();
         // Several changes of N, or transfers in tiny pages, would take many minutes at a high latency.
-        boolean hasManyRoundTrips =
-                cluster.scenario().changesReplicas() || cluster.scenario().has(Feature.SMALL_PAGES);
+        boolean hasManyRoundTrips = cluster.scenario().changesReplicas()
+                || cluster.scenario().has(Feature.SMALL_PAGES)
+                || cluster.scenario().has(Feature.SMALL_KNOBS);
         cluster.network()
                 .conditions(
                         hasManyRoundTrips

@@ -45,7 +45,7 @@ public record NetworkConditions(
     }
 
     /** Returns whether every message arrives before a node stops waiting for a healthy peer. */
-    public boolean isReliable() {
+    boolean isReliable() {
         return dropShare == 0 && !highLatency && (delayShare == 0 || meanDelayNanos <= 5 * Timeline.MILLI);
     }
 }

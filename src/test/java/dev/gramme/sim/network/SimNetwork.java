@@ -108,6 +108,8 @@ public final class SimNetwork {
     private Observer observer = (from, to, message, lateMillis) -> {};
     private NetworkConditions conditions = NetworkConditions.GOOD;
 
+    private @Nullable Stragglers stragglers;
+
     private ToLongBiFunction<NodeId, NodeId> distanceNanos = (from, to) -> 0;
     private BiPredicate<NodeId, NodeId> losesVersions = (from, to) -> false;
     private BiPredicate<NodeId, Message> losesMessages = (to, message) -> false;
@@ -210,6 +212,19 @@ public final class SimNetwork {
         conditions = now;
     }
 
+    public void hold(Stragglers chosen) {
+        stragglers = chosen;
+    }
+
+    public boolean holdsMessages() {
+        return stragglers != null && !stragglers.isOver(timeline.nowNanos());
+    }
+
+    /** Whether every message arrives before a node stops waiting for a healthy peer, unless its link is cut. */
+    public boolean isReliable() {
+        return conditions.isReliable() && !holdsMessages();
+    }
+
     public void split(Cut split) {
         splits.add(split);
     }
@@ -283,13 +298,18 @@ public final class SimNetwork {
         Link link = links.computeIfAbsent(from, f -> new TreeMap<>())
                 .computeIfAbsent(to, t -> new Link(random.between(50 * Timeline.MICRO, Timeline.MILLI)));
         lateForwards.pass(message, () -> {
-            long nanos =
-                    transmit(link, from, to, address, packet) - packet.sentNanos - distanceNanos.applyAsLong(from, to);
+            long holdNanos = stragglers == null ? 0 : stragglers.holdNanos(message, timeline.nowNanos());
+            if (holdNanos > 0) {
+                trace.note(timeline.nowNanos(), "*** held for " + holdNanos / Timeline.MILLI + " ms");
+            }
+            long nanos = transmit(link, from, to, address, packet, holdNanos)
+                    - packet.sentNanos
+                    - distanceNanos.applyAsLong(from, to);
             boolean isTimely = nanos <= conditions.timelyHopMillis() * Timeline.MILLI;
             observer.sent(from, to, message, isTimely ? 0 : nanos / Timeline.MILLI);
         });
         if (random.chance(conditions.duplicateShare())) {
-            transmit(link, from, to, address, packet);
+            transmit(link, from, to, address, packet, 0);
         }
     }
 
@@ -303,7 +323,7 @@ public final class SimNetwork {
     }
 
     /** Returns the time of arrival. */
-    private long transmit(Link link, NodeId from, NodeId to, String address, Packet packet) {
+    private long transmit(Link link, NodeId from, NodeId to, String address, Packet packet, long holdNanos) {
         long nanos = link.baseNanos + random.exponential(link.baseNanos / 4) + distanceNanos.applyAsLong(from, to);
         if (random.chance(conditions.delayShare())) {
             nanos += random.exponential(conditions.meanDelayNanos());
@@ -316,6 +336,7 @@ public final class SimNetwork {
             arrival = Math.max(arrival, link.lastArrivalNanos);
             link.lastArrivalNanos = arrival;
         }
+        arrival += holdNanos;
         boolean notifiesSender = random.chance(conditions.failureNoticeShare());
         // A network partition drops packets silently, so senders rarely hear of it.
         boolean notifiesOfSplit = notifiesSender && random.chance(SPLIT_NOTICE_SHARE);

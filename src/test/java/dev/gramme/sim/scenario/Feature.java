@@ -54,7 +54,13 @@ public enum Feature {
     /** After the clients have stopped, an hour passes and then a day, so that timers fire by themselves. */
     IDLE_DAY,
     /** One bucket has a change stream. */
-    STREAMS;
+    STREAMS,
+    /** Some of the product's pages, batches, queues and timeouts are tiny: see {@link DrawnKnobs}. */
+    SMALL_KNOBS,
+    /** The plain buckets have an R and W of 1 or N, which requests leave to them. */
+    BUCKET_QUORUMS,
+    /** The busiest plain keys begin with dozens of actors, and clients write them many times without a read. */
+    LONG_CONTEXTS;
 
     /** These make a run cheaper, whereas all others add something to it. */
     public static final List<Feature> SAVINGS = List.of(RARE_TICKS, FEW_PARTITIONS, FEW_CLIENTS, NO_BACKUPS);

@@ -29,6 +29,9 @@ public final class Swarm {
             Map.entry(Feature.SLOW_READS, 0.4),
             Map.entry(Feature.SHORT_MEMORIES, 0.4),
             Map.entry(Feature.SMALL_PAGES, 0.4),
+            Map.entry(Feature.SMALL_KNOBS, 0.0),
+            Map.entry(Feature.BUCKET_QUORUMS, 0.0),
+            Map.entry(Feature.LONG_CONTEXTS, 0.0),
             Map.entry(Feature.LATE_TIMERS, 0.6),
             Map.entry(Feature.STEADY_CLIENT, 0.9),
             Map.entry(Feature.RARE_TICKS, 0.8),
@@ -44,6 +47,11 @@ public final class Swarm {
 
     /** These are drawn equally often in all seeds, because few named scenarios have them, or none. */
     private static final Set<Fault> FREQUENT = EnumSet.of(Fault.ROLLING_UPGRADE, Fault.DEAD_MEMBER, Fault.BROKEN_LINK);
+
+    /** These aim at what the other faults bring about, so they come on top, also in a small seed. */
+    private static final Set<Fault> ON_TOP = EnumSet.of(Fault.STRAGGLERS, Fault.SECOND_FAULTS);
+
+    private static final double ON_TOP_SHARE = 0.0;
 
     /** These need a cluster or a workload of a certain shape, so they come with their scenarios. */
     private static final Set<Fault> OF_SCENARIOS = EnumSet.of(
@@ -131,11 +139,15 @@ public final class Swarm {
             scenario = scenario.plus(feature);
         }
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
+        faults.removeAll(ON_TOP);
         faults.removeIf(fault -> !dice.fork("fault " + fault).chance(FREQUENT.contains(fault) ? 0.15 : faultShare));
         dice.shuffle(faults);
         for (Fault fault : faults) {
             boolean hasRoom = !isSmall || scenario.faults().size() < MAX_SMALL_FAULTS;
             scenario = hasRoom && fits(fault, scenario) ? scenario.plus(fault) : scenario;
+        }
+        for (Fault fault : ON_TOP) {
+            scenario = dice.fork("fault " + fault).chance(ON_TOP_SHARE) ? scenario.plus(fault) : scenario;
         }
         return scenario;
     }

@@ -39,9 +39,9 @@ public final class AgingClient {
         this.requests = new RecordedRequests(cluster, NAME);
     }
 
-    /** Runs the cluster until its keys are old, if the scenario has {@link Feature#AGED_KEYS}. */
+    /** Runs the cluster until its keys are old, if the scenario has aged keys or long contexts. */
     public static void run(SimCluster cluster) {
-        if (cluster.scenario().has(Feature.AGED_KEYS)) {
+        if (cluster.scenario().has(Feature.AGED_KEYS) || cluster.scenario().has(Feature.LONG_CONTEXTS)) {
             new AgingClient(cluster).age();
         }
     }
@@ -51,7 +51,9 @@ public final class AgingClient {
         for (int round = 0; round < ROUNDS; round++) {
             replace(cluster.key(Bucket.SIBLINGS, "hot", 0));
             replace(cluster.key(Bucket.LAST_WRITE_WINS, "hot", 0));
-            increment(document);
+            if (cluster.scenario().has(Feature.AGED_KEYS)) {
+                increment(document);
+            }
             cluster.timeline().runUntil(cluster.timeline().nowNanos() + ROUND_NANOS);
             cluster.nodes().forEach(node -> node.dots().startAsNewActors());
         }

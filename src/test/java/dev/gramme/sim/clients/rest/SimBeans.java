@@ -17,7 +17,6 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
-import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.protocol.dataplane.Explanation;
 import dev.gramme.protocol.paging.CursorSigner;
 import dev.gramme.runtime.beans.Buckets;
@@ -37,8 +36,6 @@ class SimBeans implements RequestCoordinator, Buckets, VectorClocks {
         // The first Uni of a process loads what may be loaded only once. Simulations run side by side.
         Uni.createFrom().emitter(reply -> reply.complete(1)).await().indefinitely();
     }
-
-    private final ContextToken tokens = new ContextToken(Bytes.utf8("the key of a simulated cluster"));
 
     private final SimCluster cluster;
     private final NodeProcess process;
@@ -146,7 +143,7 @@ class SimBeans implements RequestCoordinator, Buckets, VectorClocks {
 
     @Override
     public String encode(Key key, ClientContext context) {
-        return tokens.encode(key, context);
+        return cluster.tokens().encode(key, context);
     }
 
     @Override
@@ -161,7 +158,7 @@ class SimBeans implements RequestCoordinator, Buckets, VectorClocks {
 
     @Override
     public ClientContext decode(Key key, String encoded) {
-        return tokens.decode(key, encoded);
+        return cluster.tokens().decode(key, encoded);
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.client.LocalClient;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
@@ -78,6 +79,11 @@ public final class UnreliableClient implements LocalClient, Transactions.Node {
     @Override
     public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Knobs knobs() {
+        return node.cluster().limits().knobs();
     }
 
     @Override
