@@ -5,11 +5,9 @@ import { html, nothing } from './lib.js';
 
 const STYLES = { critical: 'bad', warning: 'warn', info: 'info' };
 
-/** A member that seems down may only be cut off, so the link appears only if the doctor suggests a change. */
-const changeRing = ([node], advice) =>
-  advice.includes('`gramme cluster ')
-    ? html`<a href="#/change?node=${encodeURIComponent(node)}">Change the ring</a>`
-    : nothing;
+/** A member that seems down may only be cut off, so the link has its condition. */
+const changeRing = ([node]) =>
+  html`If it won't return, <a href="#/change?node=${encodeURIComponent(node)}">change the ring</a>.`;
 
 /** By rule, the view that helps with a finding. */
 const LINKS = {
@@ -29,10 +27,10 @@ export const adviceFor = (findings) =>
       </ul>`
     : nothing;
 
-function item({ rule, level, nodes, title, advice, explanation }) {
+function item({ rule, level, nodes, title, explanation }) {
   return html`<li class=${STYLES[level]}>
     <strong>${printable(title)}.</strong> ${withCommands(explanation.observed)}
-    ${LINKS[rule]?.(nodes, advice) ?? nothing} ${causesAndRemedy(explanation)}
+    ${LINKS[rule]?.(nodes) ?? nothing} ${causesAndRemedy(explanation)}
   </li>`;
 }
 
@@ -53,4 +51,4 @@ function causesAndRemedy({ cause, possibleCauses, check, remedy }) {
   </dl>`;
 }
 
-const withCommands = (text) => text.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part));
+export const withCommands = (text) => text.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part));

@@ -7,6 +7,7 @@ const BEFORE_API = /^\/.*?(?=v1\/(kv|deletes)\/)/;
 /** While a request waits, the page asks this often whether the node is still there. */
 const DOUBT_MILLIS = 3000;
 const SILENCE_MILLIS = 7000;
+const FROM_PROXY = 'This answer may come from a proxy. If you were changing something, its outcome is unknown.';
 
 /** An error response of the REST API or of DynamoDB's. Its message is for people. */
 export class Refusal extends Error {
@@ -16,7 +17,7 @@ export class Refusal extends Error {
     );
     this.type = problem.type ?? problem.__type?.split('#').at(-1);
     this.status = this.type === 'AccessDeniedException' ? 403 : status;
-    this.hint = problem.hint ?? '';
+    this.hint = problem.hint ?? (!this.type && status >= 500 ? FROM_PROXY : '');
   }
 }
 

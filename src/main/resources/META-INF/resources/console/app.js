@@ -2,6 +2,7 @@
 // reloaded, shared, and found again with the browser's back button.
 
 import { answers, isSignedIn, NodeGone, Refusal, signIn, signOut } from './api.js';
+import { isEdited, resetEdits } from './edits.js';
 import { printable } from './format.js';
 import { forget, identify, identity, may } from './identity.js';
 import { html, nothing, render } from './lib.js';
@@ -19,6 +20,8 @@ const VIEWS = [
 ];
 
 const RETRY_MILLIS = 2000;
+const OUTCOME_UNKNOWN =
+  'The node did not answer, so the outcome is unknown. Your input is kept. Check the data before you repeat a change.';
 
 const main = document.getElementById('main');
 let closing = new AbortController();
@@ -27,6 +30,8 @@ let current;
 let isAsking = false;
 /** Whether the node was gone when a view was to be loaded. */
 let isReloadNeeded = false;
+/** Whether the view has failed, and must be opened again. Otherwise it recovers by itself, and keeps its forms. */
+let hasViewFailed = false;
 
 /**
  * An open view. It ends when another one opens.
@@ -81,7 +86,7 @@ function pageOf(query, signal) {
     every: async (millis, task) => {
       while (!signal.aborted) {
         try {
-          await task();
+          if (!isAsking) await task();
           note('view');
         } catch (error) {
           if (!signal.aborted) failed(error, 'view');
@@ -102,6 +107,7 @@ function replace(template) {
   const focused = main.contains(document.activeElement) && document.activeElement.id;
   update(nothing);
   update(template);
+  resetEdits();
   main.ariaBusy = null;
   if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
 }
@@ -130,6 +136,7 @@ function failed(error, source) {
   // The previous page must not pass for the one that failed to load.
   if (main.ariaBusy && source === 'view' && !(error instanceof NodeGone)) replace(nothing);
   if (error instanceof NodeGone) {
+    if (source === 'action') note('action', OUTCOME_UNKNOWN);
     lost(resume);
   } else if (error instanceof Refusal && (error.status === 401 || !identity) && /: the token /.test(error.message)) {
     askForKey(`${error.message}. ${error.hint}`);
@@ -142,34 +149,48 @@ function failed(error, source) {
   }
 }
 
-const resume = () => (isReloadNeeded ? location.reload() : open());
+function resume() {
+  if (isReloadNeeded) location.reload();
+  else if (hasViewFailed) open();
+}
 
+/** The form replaces the view, unless that has unsaved input, as when a token expires during an edit. */
 function askForKey(problem) {
-  closing.abort();
+  const keepsView = isEdited() && !main.ariaBusy && !closing.signal.aborted;
   isAsking = true;
-  forget();
-  drawHead();
   note('view');
   const enter = (event) => {
     event.preventDefault();
     signIn(event.target.elements.secret.value.trim());
-    open();
+    note('key');
+    if (keepsView) isAsking = false;
+    else open();
   };
-  replace(
-    html`<form class="panel sign-in" id="sign-in" @submit=${enter}>
-      <h1>Sign in</h1>
-      <p class="quiet">
-        This cluster requires an access key. The key stays in this tab, and the console has its permissions.
-      </p>
-      ${problem ? html`<p class="bad" role="alert" id="sign-in-problem">${problem}</p>` : nothing}
-      <label
-        >Access key, or a token from your identity provider
-        <input id="secret" name="secret" type="password" autocomplete="off" spellcheck="false" required
-      /></label>
-      <button>Sign in</button>
-    </form>`,
-  );
-  main.querySelector('input').focus();
+  const form = html`<form class=${keepsView ? '' : 'panel sign-in'} id="sign-in" @submit=${enter}>
+    ${
+      keepsView
+        ? nothing
+        : html`<h1>Sign in</h1>
+            <p class="quiet">
+              This cluster requires an access key. The key stays in this tab, and the console has its permissions.
+            </p>`
+    }
+    ${problem ? html`<p class="bad" role="alert" id="sign-in-problem">${problem}</p>` : nothing}
+    <label
+      >Access key, or a token from your identity provider
+      <input id="secret" name="secret" type="password" autocomplete="off" spellcheck="false" required
+    /></label>
+    <button>Sign in</button>
+  </form>`;
+  if (keepsView) {
+    note('key', form, 'info');
+  } else {
+    closing.abort();
+    forget();
+    drawHead();
+    replace(form);
+  }
+  document.getElementById('secret').focus();
 }
 
 async function open() {
@@ -177,6 +198,8 @@ async function open() {
   closing = new AbortController();
   const { signal } = closing;
   main.ariaBusy = 'true';
+  hasViewFailed = false;
+  note('key');
   try {
     if (!identity) {
       drawHead();
@@ -186,6 +209,7 @@ async function open() {
     if (!signal.aborted) await showView(signal);
   } catch (error) {
     if (signal.aborted) return;
+    hasViewFailed = true;
     failed(error, 'view');
     // The node is starting, or too few others can be reached.
     if (error.status === 503) setTimeout(() => signal.aborted || open(), RETRY_MILLIS);

@@ -18,7 +18,7 @@ export function agrees(question, action) {
     });
     render(
       html`<form method="dialog">
-        <p>${question}</p>
+        <div class="question">${question}</div>
         <div class="row">
           <button class="second" value="no" autofocus>Cancel</button>
           <button class="danger" id="agree" value="yes">${action}</button>

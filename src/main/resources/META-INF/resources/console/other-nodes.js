@@ -1,6 +1,7 @@
 // Waits for the node if it goes down, and fails over to another one.
 
 import { answers, get, NodeGone, ROOT } from './api.js';
+import { isEdited } from './edits.js';
 import { may } from './identity.js';
 import { html, nothing } from './lib.js';
 import { note } from './notes.js';
@@ -59,6 +60,8 @@ export async function lost(whenBack) {
   const tell = () => note('node', message(stays ? undefined : Math.ceil((leaves - Date.now()) / 1000), stay));
   // Nobody waits for a page that nobody sees.
   while (document.hidden || !(await answers(RETRY_MILLIS))) {
+    // Unsaved input would not reach the other node's page.
+    stays ||= isEdited();
     if (!document.hidden && !stays && Date.now() >= leaves) {
       location.assign(addressAt(others[0]));
       return;

@@ -98,6 +98,15 @@ class DataBrowserIT {
         create("last-write-wins", "in-use");
         tab.see("#note-action", "already exists");
         assertThat(properties("in-use").path("conflictPolicy").asText()).isEqualTo("siblings");
+
+        configure("prepared", "{'ttlSeconds':60}");
+        create("strong", "prepared");
+        tab.see("#note-action", "bucket prepared already exists");
+        assertThat(properties("prepared").path("consistency").asText()).isEqualTo("eventual");
+
+        createTable("taken");
+        create("strong", "taken");
+        tab.see("#note-action", "table taken already exists");
     }
 
     @Test
@@ -206,6 +215,7 @@ class DataBrowserIT {
         open("bucket", "sales", "tab", "indexes");
         tab.see("#indexes", "No indexes");
         configure("sales", "{'indexes':{'other':['/other']}}");
+        tab.see("#index-other", "Ready");
         tab.type("#index-name", "city");
         tab.type("#field", "/city");
         tab.type("#sort-field", "/total");
@@ -265,8 +275,50 @@ class DataBrowserIT {
         tab.run("document.querySelector('#change').open = true");
         tab.type("#new-text", "second edit");
         tab.click("#save");
-        tab.see("#note-action.bad", "");
+        tab.see("#question .theirs", "unseen");
+        tab.click("#question button", "Cancel");
         assertThat(node.get("/v1/kv/latest/k").body()).isEqualTo("unseen");
+        assertThat(tab.valueOf("#new-text")).isEqualTo("second edit");
+        tab.click("#save:enabled");
+        tab.click("#agree");
+        tab.see("#text", "second edit");
+    }
+
+    @Test
+    void an_edit_outlasts_a_network_error_and_a_refused_key() {
+        refusals = "401|503";
+        node.put("/v1/kv/drafts/k", "old", "Gramme-Ttl", "3600");
+        open("bucket", "drafts", "key", "k");
+        tab.click("#change summary");
+        tab.type("#new-text", "my text");
+        tab.type("#new-ttl", "0");
+
+        tab.run("window.online = fetch; window.fetch = () => Promise.reject(new TypeError('offline'))");
+        tab.click("#save");
+        tab.see("#note-action", "the outcome is unknown");
+        tab.see("#note-node", "not responding");
+        tab.run("window.fetch = online; sessionStorage.setItem('gramme-key', 'revoked')");
+        tab.seeNo("body.stale");
+        tab.click("#save");
+        tab.signIn(TestNode.SECRET);
+        tab.seeNo("#sign-in");
+        tab.click("#save");
+
+        tab.see("#text", "my text");
+        tab.see(".facts", "never");
+    }
+
+    @Test
+    void a_delete_says_that_a_newer_write_was_kept() {
+        node.put("/v1/kv/busy/k", "seen");
+        open("bucket", "busy", "key", "k");
+        tab.see("#text", "seen");
+        node.put("/v1/kv/busy/k", "newer");
+        tab.click("#delete");
+        tab.click("#agree");
+
+        tab.see("#note-action", "A newer write to the key was kept");
+        tab.see("#text", "newer");
     }
 
     @Test
@@ -278,6 +330,9 @@ class DataBrowserIT {
         tab.see("#tail tr", DIGITS + MARKUP);
         node.send("/v1/kv/feed/first", request -> request.DELETE());
         tab.see("#tail tr:first-child", "delete");
+        refusals = "404|410|503";
+        configure("feed", "{'changes':'none'}");
+        tab.see("#no-stream", "is off");
 
         configure("ledger", "{'consistency':'strong'}");
         configure("ledger", "{'changes':'history','shards':8}");
@@ -302,10 +357,14 @@ class DataBrowserIT {
         tab.see("#items", "{\"x\":" + DIGITS + "1}");
         assertThat(tab.count("#items tbody tr")).isEqualTo(4);
 
-        tab.type("#equals", "ann");
         tab.click("#is option", "between");
-        tab.type("#sort", "2");
         tab.type("#and", "10");
+        tab.click("#query button");
+        tab.see("#refused", "needs a value for id");
+        tab.type("#equals", "ann");
+        tab.click("#query button");
+        tab.see("#refused", "needs both bounds");
+        tab.type("#sort", "2");
         tab.click("#reverse option", "Descending");
         tab.click("#query button");
         tab.see("#operation", "Query");
@@ -340,6 +399,11 @@ class DataBrowserIT {
         tab.see("[data-name=theirs]", "");
         assertThat(item("edits", key))
                 .isEqualTo(Values.json(json("{" + kept + ",'note':{'S':'a\\r\\nb\\r\\nc'},'theirs':{'BOOL':true}}")));
+
+        tab.type("[data-name=n] textarea", "1e999");
+        tab.click("#save");
+        tab.see("#note-action", "The attribute n is invalid");
+        tab.type("[data-name=n] textarea", DIGITS + "1");
 
         tab.type("[data-name=note] textarea", "mine");
         putItem("edits", key + ",'note':{'S':'theirs'}");

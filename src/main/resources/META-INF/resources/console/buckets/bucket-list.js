@@ -11,12 +11,11 @@ import { address, empty } from '../parts/frame.js';
 import { pages } from '../parts/pages.js';
 import { call } from '../tables/dynamodb.js';
 import { ownAccess, readOwn } from './own-buckets.js';
-import { badgesOf, propertiesOf, tableNameOf } from './properties.js';
+import { badgesOf, LONGEST_NAME, prefixOfTables, propertiesOf, tableNameOf } from './properties.js';
 
 const PAGE = 50;
-const LONGEST_NAME = 64;
-/** The name of a table's bucket has this many characters of the table's name. */
-const TABLE_CHARACTERS = 28;
+/** The nodes keep the status of background deletes here, which the pages of their buckets show. */
+const JOBS = 'gramme-deletes';
 
 export async function showBuckets(page) {
   const prefix = page.query.get('prefix') ?? '';
@@ -30,10 +29,10 @@ const byName = (one, other) => (one.name < other.name ? -1 : 1);
 
 async function readBuckets(prefix, after) {
   // Tables are listed under the names of their buckets, so a search for them is a second range.
-  const prefixes = prefix ? [prefix, `dynamodb.${prefix.slice(0, TABLE_CHARACTERS)}`] : [''];
+  const prefixes = prefix ? [prefix, prefixOfTables(prefix)] : [''];
   const ranges = await Promise.all(prefixes.map((each) => readRange(each, after)));
   const all = new Map(ranges.flat().map((size) => [size.bucket, size]));
-  const names = [...all.keys()].sort();
+  const names = [...all.keys()].filter((name) => name !== JOBS).sort();
   const rows = await Promise.all(names.slice(0, PAGE).map((name) => describe(all.get(name))));
   return {
     rows: rows.filter((row) => row?.name.startsWith(prefix)).sort(byName),
@@ -72,11 +71,12 @@ async function readOwnPage(prefix, at) {
   return {
     rows: await Promise.all(all.slice((at - 1) * PAGE, at * PAGE).map(withBadges)),
     next: all.length > at * PAGE && { page: at + 1 },
+    previous: at > 1 && { page: at - 1 },
     isLimited: true,
   };
 }
 
-function view(page, { rows, next, isLimited }) {
+function view(page, { rows, next, previous, isLimited }) {
   const name = { pattern: `[A-Za-z0-9._\\-]{1,${LONGEST_NAME}}` };
   const noneAtAll = isLimited
     ? 'There are no buckets that your access key can list.'
@@ -108,7 +108,7 @@ function view(page, { rows, next, isLimited }) {
       </table>
       ${rows.length ? nothing : empty(none)}
     </section>
-    ${pages(page, next)} ${isLimited ? ownAccess() : nothing}`;
+    ${pages(page, next, previous)} ${isLimited ? ownAccess() : nothing}`;
 }
 
 const row = ({ name, link, badges, size }) =>

@@ -3,7 +3,7 @@
 import { get } from '../api.js';
 import { linkTo, nameOf } from '../keys.js';
 import { preview } from '../parts/preview.js';
-import { LIMIT, noStream, showTail } from '../parts/tail.js';
+import { LIMIT, noStream, showTail, StreamEnded } from '../parts/tail.js';
 import { setProperties } from './properties.js';
 
 const WAIT_SECONDS = 20;
@@ -15,7 +15,9 @@ export function showChanges(page, { bucket, changes, shards }) {
     return;
   }
   const ask = (query) =>
-    get(`v1/changes/${encodeURIComponent(bucket)}?${new URLSearchParams(query)}`, { signal: page.signal });
+    get(`v1/changes/${encodeURIComponent(bucket)}?${new URLSearchParams(query)}`, { signal: page.signal }).catch((error) => {
+      throw error.type?.endsWith(':no-stream') ? new StreamEnded() : error;
+    });
   const eventOf = (change) => ({
     time: change.time,
     kind: change.expired ? 'expiry' : change.deleted ? 'delete' : 'write',

@@ -10,16 +10,27 @@ import { keysPath, listing, readPage, row } from './listing.js';
 import { propertiesOf, setProperties } from './properties.js';
 import { range } from './records.js';
 
-const REFRESH_MILLIS = 1000;
+const BUILDING_MILLIS = 1000;
+const REFRESH_MILLIS = 3000;
 const READY = 100;
 const NO_QUERY = { equals: '', from: '', to: '', prefix: '', reverse: '', cursor: '' };
 
-export async function showIndexes(page, { bucket, indexes = {} }) {
-  const names = Object.keys(indexes);
-  const chosen = names.find((name) => name === page.query.get('index')) ?? names[0];
+export async function showIndexes(page, { bucket }) {
   const percents = new Map();
+  const read = async () => {
+    const { indexes = {} } = await propertiesOf(bucket);
+    const names = Object.keys(indexes);
+    for (const name of percents.keys()) if (!names.includes(name)) percents.delete(name);
+    // The node audits each refusal, so an index that the access key may not query is asked only once.
+    const building = names.filter((name) => !percents.has(name) || percents.get(name) < READY);
+    await Promise.all(building.map(async (name) => percents.set(name, await percentBuilt(bucket, name))));
+    return indexes;
+  };
+  let indexes = await read();
   let found;
-  const draw = () =>
+  const draw = () => {
+    const names = Object.keys(indexes);
+    const chosen = names.find((name) => name === page.query.get('index')) ?? names[0];
     page.show(
       html`<div class="main-and-side">
         <div class="stack">
@@ -29,19 +40,23 @@ export async function showIndexes(page, { bucket, indexes = {} }) {
         ${adder(page, bucket)}
       </div>`,
     );
-  const read = () => readPage(page, bucket, ['index', 'equals', 'from', 'to', 'prefix', 'reverse']);
+  };
+  const readResult = () => readPage(page, bucket, ['index', 'equals', 'from', 'to', 'prefix', 'reverse']);
   const drawResult = (latest) => {
     found = latest;
     draw();
   };
-  do {
-    if (percents.size) await page.pause(REFRESH_MILLIS);
-    const building = names.filter((name) => percents.get(name) !== READY);
-    await Promise.all(building.map(async (name) => percents.set(name, await percentBuilt(bucket, name))));
-    if (!found && page.query.has('equals') && percents.get(page.query.get('index')) === READY)
-      await follow(page, read, drawResult);
-    else draw();
-  } while (!page.signal.aborted && [...percents.values()].some((percent) => percent < READY));
+  const show = () =>
+    !found && page.query.has('equals') && percents.get(page.query.get('index')) === READY
+      ? follow(page, readResult, drawResult)
+      : draw();
+  await show();
+  page.every(0, async () => {
+    await page.pause([...percents.values()].some((percent) => percent < READY) ? BUILDING_MILLIS : REFRESH_MILLIS);
+    if (page.signal.aborted) return;
+    indexes = await read();
+    await show();
+  });
 }
 
 /** A query reports the progress of an index that is not ready. Returns undefined if the access key may not query. */

@@ -65,12 +65,12 @@ export const listing = (page, { keys = [], next, following, previous, refusal },
     ${pages(page, next ? { cursor: next.split('?')[1] } : following, previous)}`;
 
 export function row(page, bucket, listed, label = nameOf(listed)) {
-  const { key, keyBase64, sort, sortBase64, siblings } = listed;
+  const { key, keyBase64, sort, sortBase64, siblings, problem } = listed;
   const name = { key, keyBase64, sort, sortBase64 };
   const drop = page.run(async () => confirmRemoval(page, bucket, name, await read(bucket, name)));
   return html`<tr class=${isRecord(name) ? 'record' : ''}>
     <td class="key"><a class="exact" href=${linkTo(bucket, name)}>${label}</a></td>
-    <td class="preview">${preview(siblings)}</td>
+    <td class="preview">${problem ? unreadable(problem) : preview(siblings)}</td>
     ${sizeCell(siblings)}
     <td class="number action">
       ${siblings ? html`<button class="plain" aria-label="Delete ${nameOf(name)}" @click=${drop}>Delete</button>` : nothing}
@@ -78,11 +78,17 @@ export function row(page, bucket, listed, label = nameOf(listed)) {
   </tr>`;
 }
 
+const unreadable = ({ title, detail }) => html`<span class="bad" title=${detail}>${title}</span>`;
+
 /** @param found the versions to delete */
 export async function confirmRemoval(page, bucket, key, found) {
   const question = html`Delete the ${kindOf(key)} <strong>${nameOf(key)}</strong> from <strong>${bucket}</strong>?`;
   if (!(await agrees(question, 'Delete'))) return undefined;
   await remove(bucket, key, found);
+  // A delete covers only what the page has read. It has succeeded, even if this read fails.
+  const left = await read(bucket, key).catch(() => undefined);
   page.reload();
-  return `Deleted the ${kindOf(key)}.`;
+  return left?.versions.length
+    ? `Deleted what this page showed. A newer write to the ${kindOf(key)} was kept.`
+    : `Deleted the ${kindOf(key)}.`;
 }

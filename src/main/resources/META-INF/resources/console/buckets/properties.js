@@ -22,6 +22,16 @@ export const propertiesOf = (bucket) => get(path(bucket));
 
 export const setProperties = (bucket, json) => request(path(bucket), { method: 'PUT', json });
 
+export const areDefaults = ({ conflictPolicy, resolve, chosenQuorums, quorum, ttlSeconds, records, indexes, changes }) =>
+  conflictPolicy === 'siblings' &&
+  resolve === 'siblings' &&
+  !(chosenQuorums?.length || quorum || ttlSeconds || records || indexes || changes);
+
+export const LONGEST_NAME = 64;
+
+/** The name of a table's bucket has the first 28 characters of the table's name. */
+export const prefixOfTables = (name) => `dynamodb.${name.slice(0, 28)}`;
+
 /** Undefined unless the bucket holds a table. */
 export const tableNameOf = ({ table }) => table && JSON.parse(table).Table.TableName;
 

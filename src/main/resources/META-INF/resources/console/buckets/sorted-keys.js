@@ -37,7 +37,7 @@ export async function readKeys(page, bucket, rowsOf) {
       ? `${amount(sorted)}, sorted.${pageCount > 1 ? ` Page ${at} of ${number(pageCount)}.` : ''}`
       : '',
     following: at < pageCount && { page: at + 1 },
-    previous: at > 2 && { page: at - 1 },
+    previous: at > 1 && { page: at - 1 },
   };
 }
 
@@ -69,6 +69,7 @@ async function addPreviews(bucket, keys) {
     const answers = await post('v1/batch', some.map(operation)).catch(unlessLimited);
     if (!answers) return;
     some.forEach((key, index) => {
+      if (answers[index].status !== 404) key.problem = answers[index].problem;
       key.siblings = versionsOf(answers[index]).map((version) => ({ ...version, value: version.base64 }));
       size += sizeOf(key.siblings);
     });

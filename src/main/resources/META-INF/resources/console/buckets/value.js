@@ -7,7 +7,7 @@ import { isOfTable, kindOf, nameOf } from '../keys.js';
 import { html, nothing } from '../lib.js';
 import { input, valuesOf } from '../parts/fields.js';
 import { coloured, hex, looksLikeJson } from '../parts/preview.js';
-import { download, kept, write } from '../values.js';
+import { download, kept, read, write } from '../values.js';
 
 /** The page shows at most this much of a value. */
 export const SHOWN_CHARACTERS = 20_480;
@@ -93,22 +93,38 @@ function isInvalidJson(contentType, text) {
   }
 }
 
+/** Writes the content. If somebody has written since the page read the key, the user chooses between the two. */
+async function replaces({ bucket, key, found, properties }, content) {
+  try {
+    await write(bucket, key, found, content);
+    return true;
+  } catch (error) {
+    if (error.status !== 412) throw error;
+  }
+  const latest = await read(bucket, key, properties);
+  const theirs = latest.versions.map(({ text, base64 }) =>
+    text === undefined ? hex(base64, SHOWN_BYTES) : text.slice(0, SHOWN_CHARACTERS),
+  );
+  const question = html`Another client has ${theirs.length ? 'changed' : 'deleted'} this ${kindOf(key)}.
+    ${theirs.map((each) => html`<pre class="theirs">${each}</pre>`)} Write your value instead?
+    <pre>${content.text.slice(0, SHOWN_CHARACTERS)}</pre>`;
+  return (await agrees(question, 'Write mine')) && replaces({ bucket, key, found: latest, properties }, content);
+}
+
 /**
  * @param text the initial text
  * @param base the fields that the new value inherits, unless the form overrides them
  */
-export function editor({ page, bucket, key, found }, label, text, base) {
+export function editor(subject, label, text, base) {
+  const { page } = subject;
   const save = page.run(async (event) => {
     const { 'new-type': contentType, 'new-ttl': seconds } = valuesOf(event.target);
     const edited = event.target.elements.text.value;
     if (isInvalidJson(contentType, edited) && !(await agrees('This is not valid JSON. Save it anyway?', 'Save'))) return undefined;
     const { expires, ttl, ...others } = base;
-    await write(bucket, key, found, {
-      ...others,
-      ...(seconds ? { ttl: seconds } : { expires, ttl }),
-      contentType,
-      text: withLineEndsOf(text, edited),
-    });
+    const expiry = seconds ? { ttl: Number(seconds) ? seconds : 'never' } : { expires, ttl };
+    const content = { ...others, ...expiry, contentType, text: withLineEndsOf(text, edited) };
+    if (!(await replaces(subject, content))) return undefined;
     page.reload();
     return 'Saved the value.';
   });
@@ -117,7 +133,7 @@ export function editor({ page, bucket, key, found }, label, text, base) {
     <label>${label} <textarea id="new-text" name="text" spellcheck="false" .value=${text}></textarea></label>
     <div class="row">
       ${input('Content type', 'new-type', { value: base.contentType, required: true })}
-      ${input('TTL in seconds', 'new-ttl', { type: 'number', min: 1, placeholder })}
+      ${input('TTL in seconds (0 for none)', 'new-ttl', { type: 'number', min: 0, placeholder })}
       <button id="save">Save</button>
     </div>
   </form>`;

@@ -6,10 +6,13 @@ import { html } from '../lib.js';
 
 const STAGED = 'Staged the change. Review the plan, then commit it.';
 
+/** Whether the node could join. One that was removed stays known for a while, although it is dead. */
+export const isWaiting = ({ id, inRing, liveness }, ring) => !inRing && id !== ring.evicted && liveness !== 'down';
+
 export function forms(page, { members, ring }, hasPlan) {
   const inRing = members.filter((member) => member.inRing);
-  const others = members.filter((member) => !member.inRing && member.id !== ring.evicted);
-  const dead = members.filter((member) => !others.includes(member) && member.liveness === 'down');
+  const others = members.filter((member) => isWaiting(member, ring));
+  const dead = members.filter((member) => (member.inRing || member.id === ring.evicted) && member.liveness === 'down');
   const wanted = page.query.get('node');
   const choice = (label, name, id, nodes) =>
     html`<label

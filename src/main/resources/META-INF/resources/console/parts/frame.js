@@ -56,7 +56,9 @@ export const empty = (text) => html`<p class="empty">${text}</p>`;
  * that the whole page handles, such as an invalid access key, pass through.
  */
 export function asResult(error) {
-  if (!(error instanceof Refusal) || error.status === 401 || error.status >= 500) throw error;
+  const isRefusal = error instanceof Refusal && error.status !== 401 && error.status < 500;
+  // A RangeError is about the user's input.
+  if (!isRefusal && !(error instanceof RangeError)) throw error;
   return {
     status: error.status,
     refusal: html`<p class="empty bad" id="refused" role="alert">${error.message}<small>${error.hint}</small></p>`,

@@ -1,5 +1,6 @@
 // The plan for a change of the ring: before, after, and what moves.
 
+import { withCommands } from '../advice.js';
 import { post } from '../api.js';
 import { swatch } from '../colours.js';
 import { agrees } from '../dialog.js';
@@ -25,7 +26,7 @@ export function planned(page, plan, owners, colours) {
       <ul class="plain changes">
         ${plan.changes.map((change) => html`<li><strong>${inWords(change)}</strong></li>`)}
       </ul>
-      ${plan.warnings.map((warning) => html`<p class="warn">${warning}</p>`)}
+      ${plan.warnings.map((warning) => html`<p class="warn">${withCommands(warning)}</p>`)}
       <div class="columns rings">
         ${picture(
           ring(owners, colours, { label: 'The current ring', words: ['now', `ring ${plan.from.version}`] }),

@@ -1,5 +1,6 @@
 // How far a change of the ring is.
 
+import { withCommands } from '../advice.js';
 import { post } from '../api.js';
 import { coloursOf, swatch } from '../colours.js';
 import { agrees } from '../dialog.js';
@@ -35,7 +36,7 @@ export function progress(page, { change, waitingFor, members }) {
         .value=${sum('received')}
         aria-label="Partition replicas moved"
       ></progress>
-      ${waitingFor.map((reason) => html`<p class="warn">${reason}</p>`)}
+      ${waitingFor.map((reason) => html`<p class="warn">${withCommands(reason)}</p>`)}
       <div class="row buttons"><button class="danger" id="withdraw" @click=${cancel}>Abort the change</button></div>
     </section>
     <section class="panel">

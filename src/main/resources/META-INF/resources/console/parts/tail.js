@@ -9,6 +9,9 @@ const POLL_MILLIS = 500;
 /** The most events that a source reads from a shard at once. */
 export const LIMIT = 200;
 
+/** The stream was switched off, or replaced by another. */
+export class StreamEnded extends Error {}
+
 /**
  * Follows all shards from their current ends. If the tail falls behind, it skips to the end.
  *
@@ -49,7 +52,8 @@ export function showTail(page, source) {
     const results = await Promise.allSettled(source.shards.map(follow));
     draw();
     const failed = results.find(({ status }) => status === 'rejected');
-    if (failed) throw failed.reason;
+    if (failed?.reason instanceof StreamEnded) page.reload();
+    else if (failed) throw failed.reason;
   });
 }
 
@@ -75,12 +79,15 @@ const row = (event) =>
     <td class="preview">${event.value}${event.old ? html`<small>was ${event.old}</small>` : nothing}</td>
   </tr>`;
 
-/** Offers to enable the stream of a bucket or table that has none. */
+/** Offers to enable the stream of a bucket or table that has none, unless `enable` is undefined. */
 export const noStream = (page, text, enable) =>
   page.show(
     html`<section class="panel empty" id="no-stream">
       <h2>The change stream is off</h2>
       <p>${text}</p>
-      <button id="enable-stream" @click=${page.run(() => enable().then(page.reload))}>Enable the stream</button>
+      ${
+        enable &&
+        html`<button id="enable-stream" @click=${page.run(() => enable().then(page.reload))}>Enable the stream</button>`
+      }
     </section>`,
   );

@@ -25,6 +25,7 @@ export const EXAMPLES = {
 };
 
 const SCALARS = ['S', 'N', 'B'];
+const SYNTAX = { N: /^[-+]?(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i, B: /^[A-Za-z0-9+/]*={0,2}$/ };
 
 export const typeOf = (value) => Object.keys(value)[0];
 
@@ -45,24 +46,35 @@ export function toText(value) {
   return SCALARS.includes(type) ? content : type === 'NULL' ? '' : JSON.stringify(content);
 }
 
-/** @throws RangeError if the text is not of this type. The node checks the rest */
+/** @throws RangeError if the text is not of this type. The node checks its limits */
 export function fromText(name, type, text) {
-  if (SCALARS.includes(type)) return { [type]: type === 'S' ? text : text.trim() };
   if (type === 'NULL') return { NULL: true };
+  const value = { [type]: type === 'S' ? text : SCALARS.includes(type) ? text.trim() : parsed(text) };
+  if (isValid(value)) return value;
+  const example = EXAMPLES[type] ? ` Example: ${EXAMPLES[type]}` : '';
+  throw new RangeError(`The attribute ${name} is not a valid ${TYPES[type].toLowerCase()}.${example}`);
+}
+
+function parsed(text) {
   try {
-    return { [type]: JSON.parse(text, refuseNumbers) };
+    return JSON.parse(text);
   } catch {
-    throw new RangeError(
-      `The attribute ${name} is not a valid ${TYPES[type].toLowerCase()}. Example: ${EXAMPLES[type]}`,
-    );
+    return undefined;
   }
+}
+
+const isObject = (json) => typeof json === 'object' && json !== null && !Array.isArray(json);
+
+/** Numbers must be in quotes, because JSON.parse has already rounded any other. */
+function isValid(value) {
+  if (!isObject(value) || Object.keys(value).length !== 1) return false;
+  const [[type, content]] = Object.entries(value);
+  if (type === 'M') return isObject(content) && Object.values(content).every(isValid);
+  if (type === 'L') return Array.isArray(content) && content.every(isValid);
+  if (/^[SNB]S$/.test(type)) return Array.isArray(content) && content.every((each) => isValid({ [type[0]]: each }));
+  if (type === 'BOOL' || type === 'NULL') return typeof content === 'boolean';
+  return typeof content === 'string' && (type === 'S' || Boolean(SYNTAX[type]?.test(content)));
 }
 
 /** @param key the attributes that identify an item */
 export const nameOfItem = (key) => Object.values(key).map(toText).join(' / ');
-
-/** DynamoDB's JSON has numbers in quotes, and JSON.parse has already rounded any other. */
-function refuseNumbers(name, value) {
-  if (typeof value === 'number') throw new RangeError('A number needs quotes.');
-  return value;
-}

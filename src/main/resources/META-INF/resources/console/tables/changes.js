@@ -1,7 +1,7 @@
 // Feeds the live tail from a table's DynamoDB stream.
 
 import { oneLine } from '../parts/preview.js';
-import { LIMIT, noStream, showTail } from '../parts/tail.js';
+import { LIMIT, noStream, showTail, StreamEnded } from '../parts/tail.js';
 import { nameOfItem, plain } from './attributes.js';
 import { call, keyOfItem } from './dynamodb.js';
 
@@ -9,8 +9,9 @@ export async function showChanges(page, table) {
   const { TableName, LatestStreamArn: StreamArn } = table;
   if (!table.StreamSpecification?.StreamEnabled) {
     const StreamSpecification = { StreamEnabled: true, StreamViewType: 'NEW_AND_OLD_IMAGES' };
-    const text = "Enable it to watch items change in real time. Always-writable tables can't have a stream.";
-    noStream(page, text, () => call('UpdateTable', { TableName, StreamSpecification }));
+    const enable = () => call('UpdateTable', { TableName, StreamSpecification });
+    if (table.isAlwaysWritable) noStream(page, "An always-writable table can't have one.");
+    else noStream(page, 'Enable it to watch items change in real time.', enable);
     return;
   }
   const ask = (operation, json) => call(operation, json, page.signal);
@@ -29,7 +30,7 @@ export async function showChanges(page, table) {
     end: async (ShardId) =>
       (await ask('GetShardIterator', { StreamArn, ShardId, ShardIteratorType: 'LATEST' })).ShardIterator,
     read: async (ShardIterator) => {
-      if (!ShardIterator) throw new Error('The stream has ended. Reload the page to follow a new one.');
+      if (!ShardIterator) throw new StreamEnded();
       const { Records, NextShardIterator } = await ask('GetRecords', { ShardIterator, Limit: LIMIT });
       return { events: Records.map(eventOf), next: NextShardIterator };
     },

@@ -45,7 +45,7 @@ const partsOf = ([first, ...rest]) => [
   rest.filter(({ role }) => role === 'HASH'),
 ];
 
-function read(page, table, index, [partitionKey, sortKey, further]) {
+async function read(page, table, index, [partitionKey, sortKey, further]) {
   const { equals, is = '=', sort, and = '', reverse, cursor } = Object.fromEntries(page.query);
   const common = {
     TableName: table.TableName,
@@ -53,12 +53,16 @@ function read(page, table, index, [partitionKey, sortKey, further]) {
     Limit: PAGE,
     ExclusiveStartKey: cursor && JSON.parse(cursor),
   };
+  const hasBound = sortKey && (sort !== undefined || (is === 'between' && and));
+  if (equals === undefined && (hasBound || further.some((key, i) => page.query.has(`equals${i}`))))
+    throw new RangeError(`This condition needs a value for ${partitionKey.name}.`);
   if (equals === undefined) return call('Scan', common);
+  if (hasBound && is === 'between' && (sort === undefined || !and)) throw new RangeError('"between" needs both bounds.');
   const { parameters, name, value } = placeholders();
   const typed = (attribute, text) => value(fromText(attribute.name, attribute.type, text));
   const conditions = [`${name(partitionKey.name)} = ${typed(partitionKey, equals)}`];
   further.forEach((key, i) => conditions.push(`${name(key.name)} = ${typed(key, page.query.get(`equals${i}`) ?? '')}`));
-  if (sortKey && sort !== undefined) {
+  if (hasBound) {
     const [field, bound] = [name(sortKey.name), typed(sortKey, sort)];
     if (is === 'begins') conditions.push(`begins_with(${field}, ${bound})`);
     else if (is === 'between') conditions.push(`${field} BETWEEN ${bound} AND ${typed(sortKey, and)}`);
@@ -70,7 +74,8 @@ function read(page, table, index, [partitionKey, sortKey, further]) {
 
 function controls(page, table, [partitionKey, sortKey, further], comparison, compare) {
   const sources = [['', 'Table'], ...indexesOf(table).map(({ IndexName }) => [IndexName, IndexName])];
-  const choose = (index) => page.go({ ...NO_QUERY, index });
+  const noFurther = Object.fromEntries(further.map((key, i) => [`equals${i}`, '']));
+  const choose = (index) => page.go({ ...NO_QUERY, ...noFurther, index });
   const sortControls = () => [
     select(sortKey.name, 'is', COMPARISONS, comparison, compare),
     filter(page, 'Value', 'sort', { placeholder: EXAMPLES[sortKey.type] ?? 'Any' }),

@@ -30,7 +30,7 @@ export async function showTable(page, name) {
   const isAlwaysWritable = Tags.some(({ Key, Value }) => Key === 'gramme:always-writable' && Value === 'true');
   const head = heading([[name]], [kindBadge('table'), isAlwaysWritable ? badge('always writable') : nothing]);
   const tabs = { Items: showItems, PartiQL: showStatements, Schema: showSchema, Changes: showChanges };
-  return showTab(page, head, query, tabs, table);
+  return showTab(page, head, query, tabs, { ...table, isAlwaysWritable });
 }
 
 function showSchema(page, table) {

@@ -23,13 +23,19 @@ export async function updateItem(table, item, attributes) {
   const before = new Map(Object.entries(item));
   const conditions = [`attribute_exists(${name(keyOf(table)[0].name)})`];
   const clauses = { SET: [], REMOVE: [] };
+  const attributeOf = {};
   for (const attribute of new Set([...before.keys(), ...attributes.keys()])) {
     const [old, edited] = [before.get(attribute), attributes.get(attribute)];
     if (JSON.stringify(old) === JSON.stringify(edited)) continue;
     const field = name(attribute);
     conditions.push(old ? `${field} = ${value(old)}` : `attribute_not_exists(${field})`);
-    if (edited) clauses.SET.push(`${field} = ${value(edited)}`);
-    else clauses.REMOVE.push(field);
+    if (edited) {
+      const placeholder = value(edited);
+      attributeOf[placeholder] = attribute;
+      clauses.SET.push(`${field} = ${placeholder}`);
+    } else {
+      clauses.REMOVE.push(field);
+    }
   }
   const used = Object.entries(clauses).filter(([, actions]) => actions.length);
   if (!used.length) return;
@@ -39,5 +45,10 @@ export async function updateItem(table, item, attributes) {
     UpdateExpression: used.map(([word, actions]) => `${word} ${actions}`).join(' '),
     ConditionExpression: conditions.join(' AND '),
     ...parameters,
-  }).catch(unless('Another client has changed this item, so nothing was saved. Reload the page to see its changes.'));
+  }).catch((error) => {
+    // The node knows only the placeholder of an invalid value.
+    const [, reason, placeholder] = error.message.match(/contains invalid value: (.*) for key (:p\d+)$/s) ?? [];
+    if (placeholder in attributeOf) throw new RangeError(`The attribute ${attributeOf[placeholder]} is invalid: ${reason}`);
+    unless('Another client has changed this item, so nothing was saved. Reload the page to see its changes.')(error);
+  });
 }

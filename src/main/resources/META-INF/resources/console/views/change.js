@@ -1,10 +1,11 @@
 // Changes of the ring: stage them, see the plan, commit it, and follow its progress.
 
+import { withCommands } from '../advice.js';
 import { get, post, Refusal } from '../api.js';
 import { coloursOf } from '../colours.js';
 import { html, nothing } from '../lib.js';
 import { note } from '../notes.js';
-import { forms, join } from '../parts/change-forms.js';
+import { forms, isWaiting, join } from '../parts/change-forms.js';
 import { planned } from '../parts/plan.js';
 import { progress } from '../parts/progress.js';
 
@@ -49,7 +50,7 @@ export function show(page) {
 
 /** Returns nothing if nothing is staged and no node waits. */
 async function planOf({ staged, members, ring }) {
-  const isAnyWaiting = members.some(({ id, inRing }) => !inRing && id !== ring.evicted);
+  const isAnyWaiting = members.some((member) => isWaiting(member, ring));
   if (ring.version === 0 || (!staged.length && !isAnyWaiting)) return {};
   try {
     return { plan: await get('v1/cluster/plan?owners=true') };
@@ -70,7 +71,7 @@ function view(page, status, owners, plan) {
     ${
       plan.refusal
         ? html`<section class="panel">
-            <p id="refusal">${plan.refusal}</p>
+            <p id="refusal">${withCommands(plan.refusal)}</p>
             <button
               class="second"
               id="cancel"

@@ -195,8 +195,8 @@ function row(member, { seenBy, ring }, loads, timeline, colours, chosen, point) 
 
 function state(member, isEvicted) {
   const wasStopped = !isEvicted && member.standing === 'leaving-for-restart' && !member.problem;
-  if (wasStopped && !member.inRing && !member.partitionsAfter) {
-    return html`<span class="state">left</span>`;
+  if ((wasStopped || (member.liveness === 'down' && !isEvicted)) && !member.inRing && !member.partitionsAfter) {
+    return html`<span class="state">${wasStopped ? 'left' : 'gone, not in the ring'}</span>`;
   }
   const words = [
     wasStopped ? 'restarting' : member.liveness,

@@ -118,6 +118,8 @@ class ConsoleScriptsTest {
                 for (const value of [...L, {L}]) deepEqual(fromText('a', typeOf(value), toText(value)), value);
                 equal(plain({L}), `[" a ",${n},"/w==",false,null,{"N":[${n}]},["1"],["AA=="]]`);
                 throws(() => fromText('a', 'NS', `[${n}]`), /attribute a is not a valid number set/);
+                throws(() => fromText('a', 'N', '1,5'), /attribute a is not a valid number/);
+                throws(() => fromText('a', 'M', '{"city":"Rome"}'), /attribute a is not a valid map/);
                 """);
     }
 
