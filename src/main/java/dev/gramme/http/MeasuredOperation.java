@@ -17,6 +17,7 @@ public enum MeasuredOperation {
     EXPLAIN,
     LIST,
     LIST_BUCKETS,
+    /** Also DynamoDB's GetRecords. */
     CHANGES,
     BUCKET_GET,
     BUCKET_PUT,
@@ -25,7 +26,7 @@ public enum MeasuredOperation {
     BACKUP,
     RESTORE,
     ECHO,
-    /** Any operation of DynamoDB's API. */
+    /** Any other operation of DynamoDB's API. */
     DYNAMODB;
 
     String tag() {

@@ -2,6 +2,7 @@ package dev.gramme.http;
 
 import dev.gramme.http.access.Routes;
 import dev.gramme.http.problem.Problem;
+import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.runtime.failures.Explained;
 import dev.gramme.runtime.failures.FailureType;
@@ -93,7 +94,7 @@ public final class OperationOutcomes {
      * @param failure null for a success or an expected answer
      */
     public void failed(RoutingContext http, String bucket, @Nullable Explained failure) {
-        if (failure != null && !(failure.type().isRefusal() && isFromConsole(http))) {
+        if (failure != null && !(isAnswerToProbe(failure.type()) && isFromConsole(http))) {
             tally.addFailure(
                     withShortTimeout(failure, http),
                     NAME.matcher(bucket).matches() ? bucket : "",
@@ -137,6 +138,11 @@ public final class OperationOutcomes {
     public void unreadable(Problem problem) {
         ended(1, 0);
         tally.addFailure(Objects.requireNonNull(problem.explained()), "", "", System.nanoTime());
+    }
+
+    /** The console learns the progress of an index from a query that fails. */
+    private static boolean isAnswerToProbe(FailureType failure) {
+        return failure.isRefusal() || failure.title().equals(ProblemKind.INDEX_NOT_BUILT.title());
     }
 
     /** The console tries out what its user may do, and a command follows its lookup with the real request. */

@@ -93,7 +93,8 @@ public class RequestRunner {
                     operation, name -> new OperationMeters("gramme.dynamodb.request", name, registry));
         }
         http.put(DYNAMODB_METERS, own);
-        return run(MeasuredOperation.DYNAMODB, http, work);
+        // An idle stream's reader waits for events on purpose, which is no latency.
+        return run(operation.equals("GetRecords") ? MeasuredOperation.CHANGES : MeasuredOperation.DYNAMODB, http, work);
     }
 
     /** @param work handles the request; it may throw a {@link ProblemException} or fail later */
@@ -224,7 +225,8 @@ public class RequestRunner {
             }
             OperationMeters measured = meters[operation.ordinal()];
             measured.record(now - trace.beganNanos(), reply);
-            if (operation == MeasuredOperation.DYNAMODB && http.get(DYNAMODB_METERS) instanceof OperationMeters own) {
+            if ((operation == MeasuredOperation.DYNAMODB || operation == MeasuredOperation.CHANGES)
+                    && http.get(DYNAMODB_METERS) instanceof OperationMeters own) {
                 own.record(now - trace.beganNanos(), reply);
                 measured = own;
             }

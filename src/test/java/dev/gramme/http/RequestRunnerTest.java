@@ -58,6 +58,10 @@ class RequestRunnerTest {
     });
 
     private Uni<Reply> run(Uni<Reply> answer) {
+        return runner.run(MeasuredOperation.GET, http(), () -> answer);
+    }
+
+    private RoutingContext http() {
         HttpServerRequest request = stub(HttpServerRequest.class, (method, given) -> switch (method) {
             case "uri" -> uri;
             case "method" -> HttpMethod.GET;
@@ -65,13 +69,12 @@ class RequestRunnerTest {
             case "getHeader" -> "X-Forwarded-Prefix".contentEquals((CharSequence) given[0]) ? null : length;
             default -> null;
         });
-        RoutingContext http = stub(RoutingContext.class, (method, given) -> switch (method) {
+        return stub(RoutingContext.class, (method, given) -> switch (method) {
             case "request" -> request;
             case "vertx" -> vertx;
             case "get" -> "gramme.client".equals(given[0]) ? client : null;
             default -> null;
         });
-        return runner.run(MeasuredOperation.GET, http, () -> answer);
     }
 
     private interface Answers {
@@ -98,6 +101,15 @@ class RequestRunnerTest {
         assertEquals(
                 Client.MAX_IN_FLIGHT + 1,
                 registry.get("gramme.request").tag("operation", "get").timer().count());
+    }
+
+    @Test
+    void waiting_for_the_events_of_a_table_is_no_latency_of_its_api() {
+        Uni<Reply> answer = Uni.createFrom().item(Reply.of(200, Reply.Ending.OK));
+        runner.runDynamoDb("GetRecords", http(), () -> answer).await().indefinitely();
+
+        assertEquals(0, registry.get("gramme.request").tag("operation", "dynamodb").timer().count());
+        assertEquals(1, registry.get("gramme.request").tag("operation", "changes").timer().count());
     }
 
     private void send(int requests, Reply answer) {
