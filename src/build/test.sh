@@ -43,13 +43,16 @@ run_short_tests() {
 # Many tests wait for sockets and disks, so two groups of them run at the same time.
 run_compiled_tests() {
   local units status=0
+  say "the tests' own output goes to target/surefire-reports and target/failsafe-reports."
   # The two builds may need the same download.
-  local locks=(-Daether.syncContext.named.factory=file-lock -Daether.syncContext.named.nameMapper=file-gav)
-  run_maven "${locks[@]}" surefire:test@default-test &
+  local flags=(-Daether.syncContext.named.factory=file-lock -Daether.syncContext.named.nameMapper=file-gav)
+  # Tests break nodes on purpose, whose errors would bury the progress and the failures.
+  flags+=(-Dmaven.test.redirectTestOutputToFile=true)
+  run_maven "${flags[@]}" surefire:test@default-test &
   units=$!
   rm -f "$root/target/quarkus-app/gramme.jvm"
   ensure_start_cache
-  run_maven "${locks[@]}" surefire:test@rest-test surefire:test@simulator-test \
+  run_maven "${flags[@]}" surefire:test@rest-test surefire:test@simulator-test \
     failsafe:integration-test failsafe:verify || status=$?
   wait "$units" || status=$?
   return "$status"
