@@ -108,8 +108,18 @@ class RequestRunnerTest {
         Uni<Reply> answer = Uni.createFrom().item(Reply.of(200, Reply.Ending.OK));
         runner.runDynamoDb("GetRecords", http(), () -> answer).await().indefinitely();
 
-        assertEquals(0, registry.get("gramme.request").tag("operation", "dynamodb").timer().count());
-        assertEquals(1, registry.get("gramme.request").tag("operation", "changes").timer().count());
+        assertEquals(
+                0,
+                registry.get("gramme.request")
+                        .tag("operation", "dynamodb")
+                        .timer()
+                        .count());
+        assertEquals(
+                1,
+                registry.get("gramme.request")
+                        .tag("operation", "changes")
+                        .timer()
+                        .count());
     }
 
     private void send(int requests, Reply answer) {
