@@ -14,9 +14,11 @@ import dev.gramme.model.table.Refusal;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import io.vertx.ext.web.RoutingContext;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -65,6 +67,8 @@ class RequestRunnerTest {
         HttpServerRequest request = stub(HttpServerRequest.class, (method, given) -> switch (method) {
             case "uri" -> uri;
             case "method" -> HttpMethod.GET;
+            case "response" -> stub(HttpServerResponse.class, (any, arguments) -> null);
+            case "headers" -> MultiMap.caseInsensitiveMultiMap();
             case "bytesRead" -> bytesRead;
             case "getHeader" -> "X-Forwarded-Prefix".contentEquals((CharSequence) given[0]) ? null : length;
             default -> null;
