@@ -190,6 +190,15 @@ public final class Admission {
         return failed(Failure.UNAVAILABLE, tooFew("w", needed, reachable, request.quorum()));
     }
 
+    /** Returns the refusal of a local put that only its coordinator could store. */
+    public static PutOutcome.Failed noSecondReplica(EventContext event) {
+        event.out().count(MetricEvent.PUT_QUORUM_FAILED);
+        return failed(
+                Failure.UNAVAILABLE,
+                "quorum=local needs a second copy, and no other node can store one: ask a node of another site, or"
+                        + " accept a single copy with quorum=sloppy and w=1");
+    }
+
     /** @param quorum "r" or "w" */
     private static String impossible(String quorum, int needed, int replicas) {
         return quorum + "=" + needed + " is impossible: it must be from 1 to " + replicas + ", the number of replicas";

@@ -125,6 +125,10 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
         gaveUpHint.computeIfAbsent(key, k -> new TreeSet<>()).add(by);
     }
 
+    boolean hasGivenUpHint(Key key) {
+        return gaveUpHint.containsKey(key);
+    }
+
     public void answered(NodeId by, PutCommand command, PutOutcome outcome, long askedNanos) {
         if (!(outcome instanceof PutOutcome.Written written)
                 || !judgesSince(askedNanos, Holdings.withVersion(command.key(), written.dot()))) {

@@ -10,14 +10,16 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that no local quorum can miss a local write of its site. Whenever such a write is acknowledged, and whenever a
- * node starts to read by another ring, the site's owners without the write must be too few for a read. In a healthy
+ * node starts to read by another ring, the site's owners without the write must be too few for a read. In a
  * site of several nodes, the write must also be on two disks.
  */
 public final class LocalWritesStayReadable extends LiveChecker {
@@ -57,10 +59,12 @@ public final class LocalWritesStayReadable extends LiveChecker {
     }
 
     private void checkSecondCopy(LocalWrite write) {
-        List<NodeId> site =
-                cluster.sites().near(write.asked, cluster.rings().settled().memberIds());
-        boolean isSiteHealthy =
-                cluster.nodesUndisturbedSinceNanos() == 0 && new CalmCluster(cluster).isNetworkReliable();
+        boolean hasNeighbour = cluster.rings()
+                .since(0)
+                .allMatch(ring -> ring.members().values().stream()
+                                .filter(member -> member.zone().equals(write.site))
+                                .count()
+                        > 1);
         long disks = cluster.nodes().stream()
                 .filter(node -> node.stored()
                         .mergedState(write.key)
@@ -68,10 +72,18 @@ public final class LocalWritesStayReadable extends LiveChecker {
                         .join(cluster.history().purgedStates().context(write.key))
                         .covers(write.dot))
                 .count();
-        if (isSiteHealthy && site.size() > 1 && disks < 2 && cluster.quorums().mayLoseDisk()) {
-            addFinding(
-                    write.dot + " of " + write.key + " was acknowledged with one copy, although " + site + " are up");
+        if (hasNeighbour && disks < 2 && cluster.quorums().mayLoseDisk() && judges(excuseForOneCopy(write))) {
+            addFinding(write.dot + " of " + write.key + " was acknowledged with one copy");
         }
+    }
+
+    /** The second copy may have been lost again before the answer. */
+    private @Nullable Excuse excuseForOneCopy(LocalWrite write) {
+        return cluster.acknowledgements().hasGivenUpHint(write.key)
+                ? Excuse.COPIES_LOST
+                : cluster.history()
+                        .losses()
+                        .excuseForLosing(Holdings.withVersion(write.key, write.dot), 1, write.askedNanos, nowNanos());
     }
 
     public void readsFrom(Ring before, Ring now) {

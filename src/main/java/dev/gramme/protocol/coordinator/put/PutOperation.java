@@ -122,13 +122,11 @@ public final class PutOperation extends Operation implements WriteWaiter {
         NodeId self = context.self();
         ClusterView view = event.cluster().view();
         BucketProperties bucket = event.cluster().bucket(request.key().bucket());
-        // Some puts that need only one owner must still reach a second disk. This says where that replica may go.
-        SecondReplica secondReplica = SecondReplica.of(request.quorum(), bucket);
         WritePlan plan = new WritePlan(
                 request.partition(),
                 ring -> QuorumRules.ofPut(request.write().options(), bucket, ring),
                 request.quorum(),
-                secondReplica,
+                SecondReplica.of(request.quorum(), bucket, view),
                 self,
                 request.routing(view),
                 context.latency());
@@ -137,6 +135,8 @@ public final class PutOperation extends Operation implements WriteWaiter {
         // falls short: how many nodes can be asked for it, and how many it needs.
         if (refusal == null && plan.tooFewNodes() instanceof Integer reachable) {
             refusal = Admission.tooFewNodes(request, reachable, plan.neededByLaggingSet(), event, context);
+        } else if (refusal == null && plan.findsNoSecondReplica()) {
+            refusal = Admission.noSecondReplica(event);
         }
         if (refusal != null) {
             return refusal;

@@ -2,31 +2,37 @@ package dev.gramme.protocol.coordinator.put;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.Quorum;
-import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Sites;
+import java.util.Collections;
 
 /**
- * Says where a put that needs only one owner stores a second replica, so that it survives the loss of that owner's
- * disk. An example is a local quorum, which is a majority of the key's owners in the coordinator's site (data centre),
- * if that site has just one of them. Such a put is acknowledged with a single replica only while no other node is up in
- * the allowed area. Before that, a suspect gets the chance to answer.
+ * Says whether a put that needs only one owner must store a second replica, so that it survives the loss of that
+ * owner's disk. An example is a local quorum, which is a majority of the key's owners in the coordinator's site (data
+ * centre), if that site has just one of them. A node of the same site takes that replica if it can, and otherwise any.
  */
 enum SecondReplica {
-    /** No second replica is required, because the client or the bucket has chosen W. */
-    NOWHERE,
-    /** In the coordinator's site, because a local quorum must not depend on other sites. */
-    IN_SITE,
-    /** In any site, preferably the coordinator's. This is for DynamoDB tables, whose clients can't choose W. */
-    ANYWHERE;
+    /** The client or the bucket has chosen W, or a local quorum in a site of one node. */
+    NONE,
+    /** An always-writable table, which takes writes even at a node that reaches no other. */
+    IF_REACHABLE,
+    /** A local quorum. */
+    REQUIRED;
 
-    static SecondReplica of(Quorum quorum, BucketProperties bucket) {
+    static SecondReplica of(Quorum quorum, BucketProperties bucket, ClusterView view) {
         if (bucket.table() != null) {
-            return ANYWHERE;
+            return IF_REACHABLE;
         }
-        return quorum == Quorum.LOCAL ? IN_SITE : NOWHERE;
+        return quorum == Quorum.LOCAL && hasSeveralNodesInSite(view) ? REQUIRED : NONE;
     }
 
-    boolean mayBeAt(NodeId node, Sites sites) {
-        return this == ANYWHERE || (this == IN_SITE && sites.isNear(node));
+    /** An evicted member counts, because an eviction may be automatic, and must not weaken a write. */
+    private static boolean hasSeveralNodesInSite(ClusterView view) {
+        Sites sites = view.sites();
+        return Collections.frequency(sites.zones().values(), sites.zone()) > 1
+                || (sites.areApart()
+                        && view.topology().latest().eviction() instanceof Eviction eviction
+                        && eviction.member().zone().equals(sites.zone()));
     }
 }

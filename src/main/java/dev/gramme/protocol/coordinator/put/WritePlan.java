@@ -134,10 +134,9 @@ public final class WritePlan {
         }
         if (lacksSecondReplica()) {
             chooseSecondReplica(view::isWritable, view);
-            if (attempts.stream().noneMatch(attempt -> mayHaveSecondReplica(attempt.node))) {
-                // No node that is up can take the second replica. A suspect may well be healthy, as after a network
-                // partition has healed, so ask one rather than settle for a single replica. Ask only one, because each
-                // may cost a timeout.
+            // A suspect may well be healthy, as after a network partition has healed, and the link to the other sites
+            // may be down. Each suspect may cost a timeout, so a put that can do without the replica asks only one.
+            if (secondReplica == SecondReplica.REQUIRED || isAlone()) {
                 chooseSecondReplica(view::mayStore, view);
             }
         }
@@ -199,8 +198,7 @@ public final class WritePlan {
     /** Asks the nearest node that can take the second replica, unless one that is as near is expected to have it. */
     private void chooseSecondReplica(Predicate<NodeId> mayBeAsked, ClusterView view) {
         for (NodeId node : sites.nearFirst(view.walk(partition))) {
-            if (!secondReplica.mayBeAt(node, sites)
-                    || isReplicaExpected(other -> sites.isNear(other) || !sites.isNear(node))) {
+            if (isReplicaExpected(other -> sites.isNear(other) || !sites.isNear(node))) {
                 return;
             }
             if (!node.equals(self) && !isAsked(node) && isUsable(node, mayBeAsked)) {
@@ -229,7 +227,7 @@ public final class WritePlan {
 
     /** Whether the put needs only one place and must reach a second disk, but fewer than two nodes have stored it. */
     private boolean lacksSecondReplica() {
-        return secondReplica != SecondReplica.NOWHERE && needed() == 1 && owners.size() > 1 && nodesWithReplica() < 2;
+        return secondReplica != SecondReplica.NONE && needed() == 1 && owners.size() > 1 && nodesWithReplica() < 2;
     }
 
     private long nodesWithReplica() {
@@ -240,20 +238,26 @@ public final class WritePlan {
                 .count();
     }
 
-    /** Whether the put must not be acknowledged yet, because it is on one disk while another can be reached. */
+    /** Whether the put must not be acknowledged yet, because it is on one disk. */
     boolean awaitsSecondReplica(ClusterView view) {
-        if (!lacksSecondReplica()) {
-            return false;
-        }
-        return isReplicaExpected(this::mayHaveSecondReplica)
-                || view.walk(partition).stream()
-                        .filter(this::mayHaveSecondReplica)
-                        .anyMatch(node ->
-                                view.isWritable(node) && !view.suspects().contains(node));
+        return lacksSecondReplica() && (secondReplica == SecondReplica.REQUIRED || isAnotherNodeInReach(view));
     }
 
-    private boolean mayHaveSecondReplica(NodeId node) {
-        return !node.equals(self) && secondReplica.mayBeAt(node, sites);
+    private boolean isAnotherNodeInReach(ClusterView view) {
+        return isReplicaExpected(any -> true)
+                || view.walk(partition).stream()
+                        .anyMatch(node -> !node.equals(self)
+                                && view.isWritable(node)
+                                && !view.suspects().contains(node));
+    }
+
+    /** Whether the put requires a second replica, and has found no node to ask for it. */
+    boolean findsNoSecondReplica() {
+        return secondReplica == SecondReplica.REQUIRED && lacksSecondReplica() && isAlone();
+    }
+
+    private boolean isAlone() {
+        return attempts.stream().allMatch(attempt -> attempt.node.equals(self));
     }
 
     /**

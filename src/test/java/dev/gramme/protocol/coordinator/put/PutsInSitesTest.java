@@ -50,7 +50,7 @@ class PutsInSitesTest {
                 new TreeMap<>(),
                 true,
                 Sites.of(topology, SELF, "", 120));
-        WritePlan plan = new WritePlan(0, any -> w, quorum, SecondReplica.NOWHERE, SELF, view, new PeerLatency(16));
+        WritePlan plan = new WritePlan(0, any -> w, quorum, SecondReplica.NONE, SELF, view, new PeerLatency(16));
         return plan.tooFewNodes() != null
                 ? List.of("refused")
                 : plan.attempts().stream()

@@ -10,6 +10,7 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterVersion;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
@@ -21,6 +22,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.coordinator.PeerLatency;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -50,7 +52,11 @@ class SecondReplicaTest {
         }
         Topology topology =
                 Topologies.settled(new Ring(1, 3, members, List.of(List.of(SELF, new NodeId("o1"), new NodeId("o2")))));
-        view = new ClusterView(
+        view = viewOf(topology, liveness);
+    }
+
+    private static ClusterView viewOf(Topology topology, SortedMap<NodeId, Liveness> liveness) {
+        return new ClusterView(
                 topology,
                 liveness,
                 new TreeSet<>(),
@@ -76,7 +82,7 @@ class SecondReplicaTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"LOCAL, IN_SITE", "LOCAL, ANYWHERE", "SLOPPY, ANYWHERE"})
+    @CsvSource({"LOCAL, REQUIRED", "LOCAL, IF_REACHABLE", "SLOPPY, IF_REACHABLE"})
     void another_node_of_the_site_keeps_the_second_replica_while_the_link_is_cut(
             Quorum quorum, SecondReplica secondReplica) {
         begin(quorum, secondReplica, "o1", "o2");
@@ -87,17 +93,15 @@ class SecondReplicaTest {
 
     @Test
     void the_second_replica_needs_no_answer_from_the_other_site() {
-        begin(Quorum.LOCAL, SecondReplica.ANYWHERE);
+        begin(Quorum.LOCAL, SecondReplica.IF_REACHABLE);
         answer("r2", WriteAttempt.State.STORED);
         assertThat(isAcknowledged()).isTrue();
     }
 
-    @Test
-    void only_a_table_waits_for_the_other_site_if_its_own_has_no_second_node() {
-        begin(Quorum.LOCAL, SecondReplica.IN_SITE, "r2");
-        assertThat(isAcknowledged()).isTrue();
-
-        begin(Quorum.LOCAL, SecondReplica.ANYWHERE, "r2");
+    @ParameterizedTest
+    @CsvSource({"REQUIRED", "IF_REACHABLE"})
+    void the_other_site_keeps_the_second_replica_if_no_neighbour_is_up(SecondReplica secondReplica) {
+        begin(Quorum.LOCAL, secondReplica, "r2");
         assertThat(isAcknowledged()).isFalse();
         assertThat(plan.mayCount(new NodeId("o2"))).isTrue();
         answer("o2", WriteAttempt.State.STORED);
@@ -106,22 +110,65 @@ class SecondReplicaTest {
 
     @Test
     void a_slow_node_is_waited_for_until_it_is_down() {
-        begin(Quorum.SLOPPY, SecondReplica.ANYWHERE, "o1", "o2");
+        begin(Quorum.SLOPPY, SecondReplica.IF_REACHABLE, "o1", "o2");
         answer("r2", WriteAttempt.State.LATE);
         assertThat(isAcknowledged()).isFalse();
         see("o1", "o2", "r2");
         assertThat(isAcknowledged()).isTrue();
     }
 
+    @Test
+    void a_local_put_is_not_acknowledged_with_one_replica_when_all_other_nodes_have_gone_down() {
+        begin(Quorum.LOCAL, SecondReplica.REQUIRED);
+        see("o1", "o2", "r2");
+        List.of("o1", "o2", "r2").forEach(node -> answer(node, WriteAttempt.State.LATE));
+
+        assertThat(isAcknowledged()).isFalse();
+    }
+
+    @Test
+    void a_local_put_is_refused_only_if_no_other_node_is_up() {
+        begin(Quorum.LOCAL, SecondReplica.REQUIRED, "o1", "o2", "r2");
+        assertThat(plan.findsNoSecondReplica()).isTrue();
+
+        begin(Quorum.LOCAL, SecondReplica.REQUIRED, "o1", "r2");
+        assertThat(plan.findsNoSecondReplica()).isFalse();
+    }
+
+    @Test
+    void a_local_put_asks_a_suspected_neighbour_although_the_other_site_seems_up() {
+        ofMissingNodes = SUSPECT;
+        begin(Quorum.LOCAL, SecondReplica.REQUIRED, "r2");
+        assertThat(isAcknowledged()).isFalse();
+
+        answer("r2", WriteAttempt.State.STORED);
+        assertThat(isAcknowledged()).isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource({"STORED", "LATE"})
-    void a_suspect_is_asked_for_the_second_replica_and_waited_for_until_it_is_late(WriteAttempt.State outcome) {
+    void a_table_asks_a_suspect_for_the_second_replica_and_waits_until_it_is_late(WriteAttempt.State outcome) {
         ofMissingNodes = SUSPECT;
-        begin(Quorum.LOCAL, SecondReplica.IN_SITE, "r2");
+        begin(Quorum.LOCAL, SecondReplica.IF_REACHABLE, "o1", "o2", "r2");
+        List.of("o1", "o2").forEach(node -> answer(node, WriteAttempt.State.LATE));
         assertThat(isAcknowledged()).isFalse();
 
         answer("r2", outcome);
         assertThat(isAcknowledged()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"member, REQUIRED", "evicted, REQUIRED", "absent, NONE"})
+    void only_a_site_of_one_node_does_without_a_second_replica(String neighbour, SecondReplica expected) {
+        see();
+        SortedMap<NodeId, RingMember> members = new TreeMap<>(view.ring().members());
+        RingMember removed = neighbour.equals("member") ? null : members.remove(new NodeId("r2"));
+        Eviction eviction = neighbour.equals("evicted") ? new Eviction(removed, new BitSet(), true) : null;
+        Topology topology =
+                Topologies.settled(new Ring(2, 3, members, List.of(view.ring().owners(0))).withEviction(eviction));
+
+        assertThat(SecondReplica.of(Quorum.LOCAL, BucketProperties.defaults("b", 3), viewOf(topology, view.liveness())))
+                .isEqualTo(expected);
     }
 
     @Test
@@ -151,7 +198,7 @@ class SecondReplicaTest {
 
     @Test
     void a_client_that_chooses_one_replica_waits_for_no_other() {
-        begin(Quorum.SLOPPY, SecondReplica.NOWHERE);
+        begin(Quorum.SLOPPY, SecondReplica.NONE);
         assertThat(isAcknowledged()).isTrue();
     }
 

@@ -47,7 +47,7 @@ class WritePlanTest {
                 0,
                 any -> w,
                 strict ? Quorum.STRICT : Quorum.SLOPPY,
-                SecondReplica.NOWHERE,
+                SecondReplica.NONE,
                 new NodeId(self),
                 view,
                 latency);
@@ -208,7 +208,7 @@ class WritePlanTest {
     void while_the_owners_become_fewer_a_majority_of_the_old_ones_is_still_needed() {
         Ring five = ring(1, "abcde");
         view = view(changing(new Ring(1, 5, five.members(), five.owners()), ring(2, "abc")), "abcde", "");
-        plan = new WritePlan(0, Ring::majority, Quorum.SLOPPY, SecondReplica.NOWHERE, new NodeId("a"), view, latency);
+        plan = new WritePlan(0, Ring::majority, Quorum.SLOPPY, SecondReplica.NONE, new NodeId("a"), view, latency);
         set(State.STORED, "a", "b");
         assertThat(plan.isWritten()).isFalse();
         set(State.STORED, "e");
@@ -233,7 +233,7 @@ class WritePlanTest {
             int w = 1 + random.nextInt(topology.quorums(partition).getLast().size());
 
             view = randomView(topology, answering, random);
-            plan = new WritePlan(partition, any -> w, Quorum.SLOPPY, SecondReplica.NOWHERE, self, view, latency);
+            plan = new WritePlan(partition, any -> w, Quorum.SLOPPY, SecondReplica.NONE, self, view, latency);
             answerInRandomOrder(topology, answering, random);
 
             assertThat(plan.isWritten()).as("seed %d: %s", seed, attempts()).isEqualTo(answering.size() >= w);
