@@ -1,11 +1,16 @@
 package dev.gramme.protocol.changes;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.catalogue.AbsentMembers;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.ShardMessage.Flush.Stage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -25,6 +30,10 @@ import java.util.function.Predicate;
  *
  * <p>In a history, a majority of a key's owners has a notice of each write, so any majority will do. A stream of keys
  * also waits for all members that are up, because one of them may have the only copy of a write.
+ *
+ * <p>Once a stream of keys has ended, no later event will correct one whose read has missed a write. So a round then
+ * waits for the ring to settle, and has two {@linkplain Stage stages}, which bring every write to all owners that are up.
+ * The members that are absent must be too few to have acknowledged a write by themselves.
  */
 final class Barrier {
     static final int REPEAT_MILLIS = 500;
@@ -46,6 +55,10 @@ final class Barrier {
     private long round;
 
     private Topology topology;
+    private Stage stage = Stage.NOTICES;
+
+    /** The members for which the stages of an ended stream do not wait. */
+    private List<NodeId> absent = List.of();
 
     /** @param onIdle runs when nobody waits any more; nobody may wait here afterwards */
     Barrier(Shard shard, ChangeStream stream, StreamClient requests, Runnable onIdle) {
@@ -76,23 +89,53 @@ final class Barrier {
     private void beginRound() {
         ofThisRound.addAll(ofNextRound);
         ofNextRound.clear();
+        topology = requests.node.view().topology();
+        absent = absentMembers();
+        beginStage(isFinal() ? Stage.HINTS : Stage.NOTICES);
+    }
+
+    /** The writes of a strong bucket are on a majority anyway, and 0.9 knows no stages. */
+    private boolean isFinal() {
+        return !stream.isHistory()
+                && requests.node.buckets().get(shard.bucket()) instanceof BucketProperties bucket
+                && bucket.hasEnded(shard.stream())
+                && bucket.policy() != ConflictPolicy.STRONG
+                && requests.node.view().version().hasRisen();
+    }
+
+    /** A member with a full disk counts too, because it can take neither hints nor repairs. */
+    private List<NodeId> absentMembers() {
+        ClusterView view = requests.node.view();
+        return isFinal()
+                ? view.topology().membersAndEvicted().stream()
+                        .filter(member -> !view.mayStore(member))
+                        .toList()
+                : List.of();
+    }
+
+    private void beginStage(Stage next) {
+        stage = next;
         answers.clear();
         round = requests.nextId();
-        topology = requests.node.view().topology();
         ask();
     }
 
     private void ask() {
+        if (isHeldUp()) {
+            return;
+        }
         for (NodeId member : topology.members()) {
             // A round also begins when the last one has passed, and then may have no callers.
-            if (!ofThisRound.isEmpty()
-                    && !isComplete(member)
-                    && requests.node.view().mayAnswer(member)) {
+            if (!ofThisRound.isEmpty() && !isComplete(member) && isAwaited(member)) {
                 requests.node.send(
                         member,
-                        new ShardMessage.Flush(round, shard, topology.latest().version()));
+                        new ShardMessage.Flush(round, shard, topology.latest().version(), stage, absent));
             }
         }
+    }
+
+    private boolean isAwaited(NodeId member) {
+        return stage == Stage.NOTICES ? requests.node.view().mayAnswer(member) : !absent.contains(member);
     }
 
     void answered(NodeId from, ShardMessage.Flushed flushed) {
@@ -131,6 +174,9 @@ final class Barrier {
      * stream of keys also needs an answer, complete or not, from every member that is up.
      */
     private boolean isPassed() {
+        if (isHeldUp()) {
+            return false;
+        }
         for (int partition = shard.number();
                 partition < topology.settled().partitions();
                 partition += stream.shards()) {
@@ -141,13 +187,28 @@ final class Barrier {
             }
         }
         return stream.isHistory()
-                || topology.members().stream()
-                        .filter(requests.node.view()::mayAnswer)
-                        .allMatch(this::hasAnswered);
+                || topology.members().stream().filter(this::isAwaited).allMatch(this::hasAnswered);
+    }
+
+    /** Whether the stream has ended, and the round can't pass before the ring settles or members return. */
+    private boolean isHeldUp() {
+        return stage != Stage.NOTICES && (topology.target() != null || areTooManyAbsent());
+    }
+
+    private boolean areTooManyAbsent() {
+        return requests.node.buckets().get(shard.bucket()) instanceof BucketProperties bucket
+                && new AbsentMembers(absent, requests.node.view())
+                        .rejectionOfStream(bucket)
+                        .isPresent();
     }
 
     private void endRoundIfPassed() {
-        if (isPassed()) {
+        if (!isPassed()) {
+            return;
+        }
+        if (stage == Stage.HINTS) {
+            beginStage(Stage.REPAIRS);
+        } else {
             List<Waiter> passed = List.copyOf(ofThisRound);
             ofThisRound.clear();
             beginRound();
@@ -163,9 +224,10 @@ final class Barrier {
             onIdle.run();
             return;
         }
-        // All callers of this round have timed out, or the ring has changed and other owners must be asked. Either
-        // calls for a new round.
-        if (ofThisRound.isEmpty() || requests.node.view().topology().epoch() != topology.epoch()) {
+        // All callers of this round have timed out, or other members must be asked. Either calls for a new round.
+        if (ofThisRound.isEmpty()
+                || requests.node.view().topology().epoch() != topology.epoch()
+                || !absentMembers().equals(absent)) {
             beginRound();
         } else {
             ask();

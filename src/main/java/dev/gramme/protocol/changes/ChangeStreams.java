@@ -70,8 +70,8 @@ public final class ChangeStreams {
 
     private static final int CATCH_UP_ROUND_TRIPS = 20;
 
-    /** How long one attempt to close a shard waits for earlier writes to be published. */
-    private static final int CLOSE_MILLIS = 60_000;
+    /** How long one attempt to close a shard waits for earlier writes, which may take exchanges of all its partitions. */
+    private static final int CLOSE_MILLIS = 3_600_000;
 
     /** Shards that a node closes at once although no request needs them. */
     private static final int MAX_CLOSING = 64;

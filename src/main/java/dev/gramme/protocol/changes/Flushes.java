@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.Knobs;
@@ -14,6 +15,7 @@ import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.outbox.OutboxStore;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,12 +34,24 @@ import org.jspecify.annotations.Nullable;
  * ring than the sender.
  */
 public final class Flushes {
+    /** What must hold in a partition before a flush looks for its notices. Asked repeatedly until it does. */
+    public interface Precondition {
+        /**
+         * @param sinceNanos when the flush began at this loop
+         * @throws UnreadableException if that can't be told now
+         */
+        boolean holds(int partition, ShardMessage.Flush request, long sinceNanos, Topology topology);
+    }
+
     private static final int MAX_FLUSHES = 256;
 
     /** A flush looks for further notices only while it waits for fewer than these. */
     private static final Knob MAX_AWAITED = new Knob("notices that a flush awaits", 1_024, 1);
 
     private static final Knob PAGE = new Knob("page of a flush", 128, 1);
+
+    /** The most partitions whose precondition a flush awaits at a time. */
+    private static final int MAX_PREPARING = 32;
 
     /** The most entries of the outbox that all flushes together read in one tick. */
     private static final int MAX_READS_PER_TICK = 1_024;
@@ -48,6 +62,14 @@ public final class Flushes {
     private static final class Flush {
         private final NodeId from;
         private final ShardMessage.Flush request;
+        private final long beganNanos;
+
+        /** The partitions whose precondition has not held yet. */
+        private final Queue<Integer> unprepared = new ArrayDeque<>();
+
+        /** Grows while no precondition comes true, because each try may repeat exchanges that have failed. */
+        private final Backoff pause = new Backoff(5, 2_000);
+
         /** The partitions whose outboxes are still to be listed. */
         private final Queue<Integer> unsearched = new ArrayDeque<>();
 
@@ -60,9 +82,15 @@ public final class Flushes {
         private boolean isComplete;
         private long forgetNanos;
 
-        Flush(NodeId from, ShardMessage.Flush request) {
+        Flush(NodeId from, ShardMessage.Flush request, long beganNanos) {
+            this.beganNanos = beganNanos;
             this.from = from;
             this.request = request;
+        }
+
+        /** Whether it precedes the last page of a stream of keys. */
+        boolean isFinal() {
+            return request.stage() != ShardMessage.Flush.Stage.NOTICES;
         }
     }
 
@@ -70,17 +98,24 @@ public final class Flushes {
     private final LoopPartitions loopPartitions;
     private final OutboxStore outbox;
     private final IntPredicate isIncomplete;
+    private final Precondition precondition;
     private final Map<Long, Flush> byId = new LinkedHashMap<>();
     private int readsLeft = MAX_READS_PER_TICK;
 
     /**
      * @param isIncomplete whether this node may lack data of a partition, as after the loss of a disk
      */
-    public Flushes(NodeId self, LoopPartitions loopPartitions, OutboxStore outbox, IntPredicate isIncomplete) {
+    public Flushes(
+            NodeId self,
+            LoopPartitions loopPartitions,
+            OutboxStore outbox,
+            IntPredicate isIncomplete,
+            Precondition precondition) {
         this.self = self;
         this.loopPartitions = loopPartitions;
         this.outbox = outbox;
         this.isIncomplete = isIncomplete;
+        this.precondition = precondition;
     }
 
     /**
@@ -94,7 +129,7 @@ public final class Flushes {
             if (stream == null || byId.size() >= MAX_FLUSHES) {
                 return;
             }
-            flush = begin(from, request, stream, event.cluster().view());
+            flush = begin(from, request, stream, event);
             byId.put(request.id(), flush);
         }
         flush.forgetNanos = event.nanosIn(FORGET_MILLIS);
@@ -103,15 +138,14 @@ public final class Flushes {
         }
     }
 
-    private Flush begin(NodeId from, ShardMessage.Flush request, ChangeStream stream, ClusterView view) {
-        Flush flush = new Flush(from, request);
+    private Flush begin(NodeId from, ShardMessage.Flush request, ChangeStream stream, EventContext event) {
+        ClusterView view = event.cluster().view();
+        Flush flush = new Flush(from, request, event.nanos());
         flush.isComplete = view.topology().latest().version() <= request.ring();
         for (int partition : loopPartitions.among(view.ring().partitions())) {
             if (partition % stream.shards() == request.shard().number()) {
                 flush.isComplete &= !mayHaveLostNotices(partition, view.topology());
-                if (outbox.hasAny(partition)) {
-                    flush.unsearched.add(partition);
-                }
+                flush.unprepared.add(partition);
             }
         }
         return flush;
@@ -158,6 +192,9 @@ public final class Flushes {
 
     /** Returns whether the flush has been answered. */
     private boolean advance(Flush flush, EventContext event) {
+        if (!prepare(flush, event)) {
+            return false;
+        }
         try {
             search(flush, event.cluster().knobs());
             dropDelivered(flush);
@@ -180,13 +217,53 @@ public final class Flushes {
         return true;
     }
 
+    /** Returns whether the precondition has held in all partitions. */
+    private boolean prepare(Flush flush, EventContext event) {
+        Topology topology = event.cluster().view().topology();
+        if (flush.isFinal() && topology.target() != null) {
+            // This node has not completed the sender's ring change yet, and holds back its deferred notices.
+            return false;
+        }
+        if (!flush.unprepared.isEmpty() && flush.pause.isDue(event.nanos())) {
+            prepareNext(flush, topology);
+            flush.pause.failed(event.nanos());
+        }
+        return flush.unprepared.isEmpty();
+    }
+
+    private void prepareNext(Flush flush, Topology topology) {
+        Iterator<Integer> partitions = flush.unprepared.iterator();
+        int waiting = 0;
+        while (waiting < MAX_PREPARING && partitions.hasNext()) {
+            int partition = partitions.next();
+            if (isPrepared(partition, flush, topology)) {
+                partitions.remove();
+                flush.pause.reset();
+                if (outbox.hasAny(partition)) {
+                    flush.unsearched.add(partition);
+                }
+            } else {
+                waiting++;
+            }
+        }
+    }
+
+    private boolean isPrepared(int partition, Flush flush, Topology topology) {
+        try {
+            return precondition.holds(partition, flush.request, flush.beganNanos, topology);
+        } catch (UnreadableException e) {
+            // The hints can't be read now, and one of them may be a write's last copy.
+            return false;
+        }
+    }
+
     private void search(Flush flush, Knobs knobs) {
         while (!flush.unsearched.isEmpty() && flush.awaited.size() < knobs.of(MAX_AWAITED) && readsLeft > 0) {
             int partition = flush.unsearched.element();
             List<Key> entries = outbox.list(partition, flush.searchedEntry, knobs.of(PAGE));
             readsLeft -= entries.size();
             for (Key entry : entries) {
-                if (Notice.isDueFor(entry, flush.request.shard().bucket())) {
+                if (Notice.isDueFor(entry, flush.request.shard().bucket(), flush.isFinal())) {
                     flush.awaited.put(entry, partition);
                 }
             }

@@ -22,13 +22,13 @@ record Notice(Key key, boolean isDeferred) {
     }
 
     /**
-     * Whether the entry is a notice about this bucket that does not wait for a ring change. A flush waits only for
-     * those, or it would last as long as that change.
+     * Whether the entry is a notice about this bucket that a flush must wait for. Only a final flush waits for deferred
+     * ones, because any other would then last as long as the ring change.
      */
-    static boolean isDueFor(Key entry, String bucket) {
+    static boolean isDueFor(Key entry, String bucket, boolean isFinalFlush) {
         return isOne(entry)
                 && of(entry) instanceof Notice(Key key, boolean isDeferred)
-                && !isDeferred
+                && (isFinalFlush || !isDeferred)
                 && key.bucket().equals(bucket);
     }
 

@@ -177,22 +177,32 @@ public final class Notices implements OutboxConsumer {
 
     private static boolean hasStreamOfKeys(Key key, EventContext event) {
         BucketProperties bucket = event.cluster().buckets().get(key.bucket());
-        return bucket != null && bucket.stream() instanceof ChangeStream stream && !stream.isHistory();
+        return bucket != null && bucket.latestStream() instanceof ChangeStream stream && !stream.isHistory();
     }
 
     private boolean needsNotice(
             Mutation.SetState set, BucketProperties bucket, Supplier<VersionSet> before, EventContext event) {
         ChangeStream stream = bucket.latestStream();
         boolean hasEnded = bucket.stream() == null;
-        // A stream that was turned off needs no further notices, unless it is a history: a transfer or a repair may
-        // still bring unsent changes from before its end, and these must be published.
-        if (stream == null || (hasEnded && !stream.isHistory())) {
+        if (stream == null) {
+            return false;
+        }
+        // A hint, a transfer or a repair may still bring a write from before the stream's end, which must be published.
+        // In a history, the key's unsent changes tell.
+        if (hasEnded && !stream.isHistory() && !bringsEarlierWrite(bucket, before, set.state())) {
             return false;
         }
         if (stream.isHistory() && !hasEnded) {
             expiries.stored(set, event);
         }
         return isNews(stream, before.get(), set.state());
+    }
+
+    private static boolean bringsEarlierWrite(BucketProperties bucket, Supplier<VersionSet> before, VersionSet after) {
+        long endTime = bucket.endedStreams().getLast().time();
+        return after.siblings().stream()
+                .anyMatch(version ->
+                        version.time() <= endTime && !before.get().context().covers(version.dot()));
     }
 
     /**

@@ -20,6 +20,8 @@ final class ShardCodec {
     private static final int FLUSH = 3;
     private static final int FLUSHED = 4;
     private static final int PACE = 5;
+    private static final int FLUSH_HINTS = 6;
+    private static final int FLUSH_REPAIRS = 7;
 
     private ShardCodec() {}
 
@@ -32,7 +34,7 @@ final class ShardCodec {
             case ShardMessage.Watch watch -> out.u8(WATCH).varint(watch.page());
             case ShardMessage.Published published -> out.u8(PUBLISHED);
             case ShardMessage.Pace pace -> out.u8(PACE).count(pace.published()).count(pace.millis());
-            case ShardMessage.Flush flush -> out.u8(FLUSH).int64(flush.id()).varint(flush.ring());
+            case ShardMessage.Flush flush -> writeFlush(out, flush);
             case ShardMessage.Flushed flushed ->
                 out.u8(FLUSHED)
                         .int64(flushed.id())
@@ -40,6 +42,27 @@ final class ShardCodec {
                         .count(flushed.loops())
                         .flag(flushed.isComplete());
         }
+    }
+
+    private static void writeFlush(ByteWriter out, ShardMessage.Flush flush) {
+        int kind = switch (flush.stage()) {
+            case NOTICES -> FLUSH;
+            case HINTS -> FLUSH_HINTS;
+            case REPAIRS -> FLUSH_REPAIRS;
+        };
+        out.u8(kind).int64(flush.id()).varint(flush.ring());
+        if (kind != FLUSH) {
+            out.list(flush.absent(), node -> FieldCodec.writeNode(out, node));
+        }
+    }
+
+    private static ShardMessage.Flush readFinalFlush(ByteReader in, Shard shard, ShardMessage.Flush.Stage stage) {
+        return new ShardMessage.Flush(
+                in.int64("an id"),
+                shard,
+                in.varint("a ring"),
+                stage,
+                in.list("absent members", 2, () -> FieldCodec.readNode(in)));
     }
 
     static int sizeHint(ShardMessage message) {
@@ -52,10 +75,12 @@ final class ShardCodec {
 
     static ShardMessage read(ByteReader in) {
         Shard shard = new Shard(in.text("bucket"), in.int64("a stream"), in.count("a shard", ChangeStream.MAX_SHARDS));
-        return switch (in.count("the kind of a message about a shard", PACE)) {
+        return switch (in.count("the kind of a message about a shard", FLUSH_REPAIRS)) {
             case CHANGED -> new ShardMessage.Changed(FieldCodec.readId(in), shard, FieldCodec.readKeys(in));
             case WATCH -> new ShardMessage.Watch(shard, in.varint("a page"));
             case FLUSH -> new ShardMessage.Flush(in.int64("an id"), shard, in.varint("a ring"));
+            case FLUSH_HINTS -> readFinalFlush(in, shard, ShardMessage.Flush.Stage.HINTS);
+            case FLUSH_REPAIRS -> readFinalFlush(in, shard, ShardMessage.Flush.Stage.REPAIRS);
             case FLUSHED ->
                 new ShardMessage.Flushed(
                         in.int64("an id"),
@@ -66,7 +91,7 @@ final class ShardCodec {
             case PACE ->
                 new ShardMessage.Pace(
                         shard, in.count("changes", Integer.MAX_VALUE), in.count("a duration", Integer.MAX_VALUE));
-            // Only PUBLISHED is left, because count() refuses any kind above PACE.
+            // Only PUBLISHED is left, because count() refuses any higher kind.
             default -> new ShardMessage.Published(shard);
         };
     }

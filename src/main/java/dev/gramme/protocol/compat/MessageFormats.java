@@ -24,6 +24,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.catalogue.StoredBuckets;
 import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.codec.CommandCodec;
+import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.RingSnapshotCodec;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.message.ListReply;
@@ -90,7 +91,8 @@ final class MessageFormats {
             case ShardMessage.Watch watch -> FIRST;
             case ShardMessage.Published published -> FIRST;
             case ShardMessage.Pace pace -> Formats.PACED_HISTORIES;
-            case ShardMessage.Flush flush -> Formats.FLUSHES;
+            case ShardMessage.Flush flush ->
+                flush.stage() == ShardMessage.Flush.Stage.NOTICES ? Formats.FLUSHES : MessageCodec.FORMAT;
             case ShardMessage.Flushed flushed -> Formats.FLUSHES;
         };
     }

@@ -15,6 +15,7 @@ import dev.gramme.protocol.backup.snapshot.LoopSnapshot;
 import dev.gramme.protocol.changes.Expiries;
 import dev.gramme.protocol.changes.Flushes;
 import dev.gramme.protocol.changes.Notices;
+import dev.gramme.protocol.changes.WriteSpread;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.ClusterState;
@@ -214,7 +215,8 @@ final class PlaneComponents {
 
         // The outbox and its consumers.
         this.expiries = new Expiries(self);
-        Flushes flushes = new Flushes(self, loopPartitions, outboxStore, incompletePartitions::isIncomplete);
+        WriteSpread spread = new WriteSpread(self, hints, exchanges.initiator());
+        Flushes flushes = new Flushes(self, loopPartitions, outboxStore, incompletePartitions::isIncomplete, spread);
         this.notices = new Notices(self, expiries, flushes, outboxStore, requests, settings.knobs());
         LocalIndexStore indexStore =
                 new LocalIndexStore(replica, store, coordinator, incompletePartitions, exchanges.initiator());

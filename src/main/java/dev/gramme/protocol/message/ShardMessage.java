@@ -1,6 +1,7 @@
 package dev.gramme.protocol.message;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import java.util.List;
 
 /**
@@ -31,8 +32,23 @@ public sealed interface ShardMessage extends Message {
      * to wait until all writes so far are published.
      *
      * @param ring the latest version of the ring that the sender knows
+     * @param absent the members for which the sender does not wait; empty for {@link Stage#NOTICES}
      */
-    record Flush(long id, Shard shard, long ring) implements ShardMessage {}
+    record Flush(long id, Shard shard, long ring, Stage stage, List<NodeId> absent) implements ShardMessage {
+        /** What a loop waits for before it looks for notices. The last two come in turn when a stream of keys ends. */
+        public enum Stage {
+            /** Nothing. */
+            NOTICES,
+            /** The delivery of its hints for the members that are not absent. */
+            HINTS,
+            /** An exchange with each other owner that is not absent. */
+            REPAIRS
+        }
+
+        public Flush(long id, Shard shard, long ring) {
+            this(id, shard, ring, Stage.NOTICES, List.of());
+        }
+    }
 
     /**
      * The answer of loop number {@code loop}, of the {@code loops} that the node has.

@@ -62,7 +62,12 @@ class NoticesTest implements PartialEffects {
     private final Notices notices = new Notices(
             SELF,
             new Expiries(SELF),
-            new Flushes(SELF, LoopPartitions.ALL, outbox, incomplete::contains),
+            new Flushes(
+                    SELF,
+                    LoopPartitions.ALL,
+                    outbox,
+                    incomplete::contains,
+                    (partition, request, since, topology) -> true),
             outbox,
             requests,
             Knobs.USUAL);
@@ -190,6 +195,16 @@ class NoticesTest implements PartialEffects {
         }
 
         assertThat(sent).containsExactly(new ShardMessage.Flushed(1, SHARD, 0, 1, true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"NOTICES, 1", "HINTS, 0"})
+    void only_a_final_flush_waits_for_deferred_notices(ShardMessage.Flush.Stage stage, int answers) {
+        outbox.apply(List.of(new Mutation.SetPendingUpdate(
+                FiveNodes.PARTITION, new Notice(Key.of("b", "k"), true).entry(), VersionSet.EMPTY)));
+        notices.flush(SELF, new ShardMessage.Flush(1, SHARD, 1, stage, List.of()), atSecond(0));
+
+        assertThat(sent).hasSize(answers);
     }
 
     @Test

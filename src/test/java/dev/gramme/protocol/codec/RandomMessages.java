@@ -138,13 +138,22 @@ public final class RandomMessages {
         return switch (random.nextInt(5)) {
             case 0 -> new ShardMessage.Changed(number(), shard, List.of(key(), recordKey()));
             case 1 -> new ShardMessage.Watch(shard, number());
-            case 2 -> new ShardMessage.Flush(random.nextLong(), shard, number());
+            case 2 -> flush(shard);
             case 3 -> new ShardMessage.Flushed(random.nextLong(), shard, random.nextInt(8), 8, random.nextBoolean());
             default ->
                 random.nextBoolean()
                         ? new ShardMessage.Published(shard)
                         : new ShardMessage.Pace(shard, random.nextInt(1_000), random.nextInt(5_000));
         };
+    }
+
+    private ShardMessage.Flush flush(Shard shard) {
+        if (isOfPreviousRelease || random.nextBoolean()) {
+            return new ShardMessage.Flush(random.nextLong(), shard, number());
+        }
+        ShardMessage.Flush.Stage stage =
+                random.nextBoolean() ? ShardMessage.Flush.Stage.HINTS : ShardMessage.Flush.Stage.REPAIRS;
+        return new ShardMessage.Flush(random.nextLong(), shard, number(), stage, List.of(node()));
     }
 
     private StateDelta delta() {

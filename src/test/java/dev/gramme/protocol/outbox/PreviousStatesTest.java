@@ -77,7 +77,12 @@ class PreviousStatesTest implements OutboxConsumer {
         return new Notices(
                         self,
                         new Expiries(self),
-                        new Flushes(self, LoopPartitions.ALL, store, partition -> false),
+                        new Flushes(
+                                self,
+                                LoopPartitions.ALL,
+                                store,
+                                partition -> false,
+                                (partition, request, since, topology) -> true),
                         store,
                         new PendingRequests(),
                         Knobs.USUAL)

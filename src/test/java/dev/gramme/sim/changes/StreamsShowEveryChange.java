@@ -22,6 +22,7 @@ import dev.gramme.protocol.core.history.ValueChange;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
@@ -50,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>In a history, the events of a key form a chain, which has each acknowledged write.
  *   <li>A copy that is made from the events ends equal to the bucket.
  *   <li>An ended history has each write that was acknowledged before its end, and all its shards close.
+ *   <li>An ended stream of keys shows the last state of each key whose writes were all acknowledged before its end.
  *   <li>After the loss of a head, only this holds: a reader misses no write without being told.
  * </ul>
  *
@@ -77,6 +79,10 @@ public final class StreamsShowEveryChange {
     private final int shardCount;
 
     private final SortedMap<Key, List<Acknowledged>> writes = new TreeMap<>();
+
+    /** How many writes of each key were sent, acknowledged or not. */
+    private final Map<Key, Integer> sentWrites = new HashMap<>();
+
     private final Map<Position, Seen> seen = new HashMap<>();
     private final Map<Key, GetOutcome.Read> copy = new HashMap<>();
     private final Map<Key, Version> endOfChain = new HashMap<>();
@@ -127,6 +133,7 @@ public final class StreamsShowEveryChange {
 
     void sent(Key key) {
         writes.putIfAbsent(key, new ArrayList<>());
+        sentWrites.merge(key, 1, Integer::sum);
     }
 
     void acknowledged(PutCommand put, Dot dot, long sentNanos) {
@@ -390,12 +397,14 @@ public final class StreamsShowEveryChange {
             VersionSet shown = DocumentState.resolve(copied.replicaState(), ConflictPolicy.MERGE, read.atMillis());
             copied = new GetOutcome.Read(shown, read.atMillis(), null, 0, copied.replicaState(), PurgeFence.NONE);
         }
-        boolean hasAllWrites = !isHeadLost && shardsToClose == 0;
+        boolean hasAllWrites = !isHeadLost && (shardsToClose == 0 || wasWrittenOnlyBeforeEnd(key));
         if (hasAllWrites && !contents(copied).equals(contents(read))) {
             if (skippedKeys.get(key) instanceof Excuse skipped) {
                 excusedCopies.put(key, skipped);
             } else if (isExcused(key, copied, read)) {
                 excusedCopies.put(key, Excuse.COPIES_LOST);
+            } else if (shardsToClose > 0 && mayBeDatedAfterEnd(key)) {
+                excusedCopies.put(key, Excuse.ORDERED_BY_CLOCKS);
             } else {
                 differences.add(
                         "the copy of " + key + " has " + copied.versions() + ", and the bucket " + read.versions());
@@ -413,6 +422,22 @@ public final class StreamsShowEveryChange {
         if (UnsentChanges.areIn(cluster.mergedState(key))) {
             differences.add(key + " still has unsent changes");
         }
+    }
+
+    /** A history is compared write by write instead. While 0.9 may run, a stream of keys ends as in that release. */
+    private boolean wasWrittenOnlyBeforeEnd(Key key) {
+        long before =
+                writesOf(key).stream().filter(write -> write.nanos < endNanos).count();
+        return !isHistory
+                && !cluster.scenario().has(Fault.ROLLING_UPGRADE)
+                && before == sentWrites.getOrDefault(key, 0);
+    }
+
+    private boolean mayBeDatedAfterEnd(Key key) {
+        long nowNanos = cluster.timeline().nowNanos();
+        return writesOf(key).stream()
+                .anyMatch(write ->
+                        cluster.history().times().mayReorder(endNanos - write.nanos, write.sentNanos, nowNanos));
     }
 
     /** Only a history tells of expiries. Otherwise a value that expires at all is left out, on both sides. */
