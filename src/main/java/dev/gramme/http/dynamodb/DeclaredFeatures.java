@@ -69,7 +69,7 @@ class DeclaredFeatures implements Operations {
     private Table table(Call call) {
         String name = call.tableName();
         call.requireToSee(name);
-        StoredTable stored = tables.find(name);
+        StoredTable stored = tables.find(call, name);
         if (stored == null) {
             throw new Refusal(Refusal.Kind.TABLE_NOT_FOUND, "Table not found: " + name);
         }

@@ -253,10 +253,9 @@ public class Endpoint {
         try {
             result = operation.apply(call);
         } catch (RuntimeException e) {
-            call.noteFailure();
-            throw e;
+            result = Uni.createFrom().failure(e);
         }
-        return tables.ifStillLive(call, result)
+        return tables.confirmed(call, result)
                 .chain(answer -> Compression.reply(
                         WITHOUT_ANSWER.contains(name)
                                 ? new byte[0]

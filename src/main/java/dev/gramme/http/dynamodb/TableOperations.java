@@ -168,7 +168,7 @@ class TableOperations implements Operations {
     private Uni<ObjectNode> describe(Call call) {
         String name = nameOf(call);
         call.requireToSee(name);
-        return withBuilds(call, tables.requireByName(name), "ACTIVE")
+        return withBuilds(call, tables.requireByName(call, name), "ACTIVE")
                 .map(shown -> Replies.object().set(Table.DESCRIPTION, shown));
     }
 

@@ -96,7 +96,7 @@ class TableSettings implements Operations {
         call.requireToSee(name);
         ObjectNode answer = Replies.object();
         ArrayNode tags = answer.putArray("Tags");
-        tables.require(name, unknownArn(call))
+        tables.require(call, name, unknownArn(call))
                 .table()
                 .definition()
                 .path(Table.TAGS)
@@ -137,7 +137,7 @@ class TableSettings implements Operations {
     private Uni<ObjectNode> describeTimeToLive(Call call) {
         String name = call.tableName();
         call.requireToSee(name);
-        String attribute = tables.requireByName(name).table().timeToLive();
+        String attribute = tables.requireByName(call, name).table().timeToLive();
         ObjectNode description = Replies.object().put("TimeToLiveStatus", attribute == null ? "DISABLED" : "ENABLED");
         ObjectNode answer = Replies.object()
                 .set(

@@ -76,10 +76,16 @@ class Tables {
         return new UsedTables().find(name, buckets.catalogue(), this::in);
     }
 
+    /** As {@link #find(String)}, for a call that fails without the table. {@link #confirmed} checks a miss. */
+    @Nullable
+    StoredTable find(Call call, String name) {
+        return call.tables().find(name, buckets.catalogue(), this::in);
+    }
+
     /** For operations on items. Only a client with some permission for the table learns whether it exists. */
     StoredTable require(Call call, String name) {
         call.requireToSee(name);
-        StoredTable table = call.tables().find(name, buckets.catalogue(), this::in);
+        StoredTable table = find(call, name);
         if (table == null) {
             OperationOutcomes.failsIn(call.http(), List.of(name));
             throw new Refusal(Refusal.Kind.NOT_FOUND, "Requested resource not found");
@@ -87,8 +93,8 @@ class Tables {
         return table;
     }
 
-    /** Replaces the answer or the error of a call if one of its tables has been deleted by then. */
-    <T> Uni<T> ifStillLive(Call call, Uni<T> answer) {
+    /** Replaces the answer or the error of a call if it rests on an outdated table, or on a wrong miss. */
+    <T> Uni<T> confirmed(Call call, Uni<T> answer) {
         return answer.onItemOrFailure().transformToUni((result, failure) -> {
             if (failure != null) {
                 call.noteFailure();
@@ -99,23 +105,44 @@ class Tables {
                 // If it were thrown, Mutiny would combine it with the failure.
                 return Uni.createFrom().failure(deleted);
             }
-            return failure == null
+            Uni<T> asItWas = failure == null
                     ? Uni.createFrom().item(result)
                     : Uni.createFrom().failure(failure);
+            List<String> missing = call.tables().missing();
+            return missing.isEmpty() ? asItWas : confirmMissing(missing).chain(() -> asItWas);
         });
     }
 
-    /** For operations on tables. */
+    /** This node may have been away when a table was created. SDKs retry both refusals, unlike "not found". */
+    private Uni<?> confirmMissing(List<String> names) {
+        return catchUp().invoke(() -> {
+            if (names.stream().anyMatch(name -> find(name) != null)) {
+                throw new Refusal(
+                        Refusal.Kind.UNAVAILABLE,
+                        "This node has only just heard of a table of this request: try again");
+            }
+        });
+    }
+
+    /** For operations that change a table. */
     StoredTable requireByName(String name) {
-        return require(name, notFound(name));
+        return required(find(name), notFound(name));
+    }
+
+    /** For operations that read a table's definition. */
+    StoredTable requireByName(Call call, String name) {
+        return require(call, name, notFound(name));
     }
 
     static String notFound(String name) {
         return "Requested resource not found: Table: " + name + " not found";
     }
 
-    StoredTable require(String name, String otherwise) {
-        StoredTable table = find(name);
+    StoredTable require(Call call, String name, String otherwise) {
+        return required(find(call, name), otherwise);
+    }
+
+    private static StoredTable required(@Nullable StoredTable table, String otherwise) {
         if (table == null) {
             throw new Refusal(Refusal.Kind.NOT_FOUND, otherwise);
         }

@@ -77,7 +77,7 @@ class UnsupportedFeatures implements Operations {
     private ObjectNode about(Call call, String table) {
         call.requireToSee(table);
         return Replies.object()
-                .put("TableName", tables.requireByName(table).table().name());
+                .put("TableName", tables.requireByName(call, table).table().name());
     }
 
     /** As {@link #about}, for a change that has no effect. */

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class UsedTables {
     private final List<String> buckets = new ArrayList<>(1);
+    private final List<String> missing = new ArrayList<>(0);
 
     /**
      * Returns the table as the catalogue knows it, or null. Each creation of a name gets a new bucket, and the latest
@@ -31,7 +32,13 @@ public final class UsedTables {
                 return table;
             }
         }
+        missing.add(name);
         return null;
+    }
+
+    /** Returns the names that were not found. The node may only have missed the creation of such a table. */
+    public List<String> missing() {
+        return missing;
     }
 
     /** @throws Refusal of a kind that SDKs retry, if a table that was found has been deleted */

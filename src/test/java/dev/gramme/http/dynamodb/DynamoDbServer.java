@@ -99,6 +99,8 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
 
     /** The members that changes of tables do not hear from, as if the cluster had them and they were down. */
     volatile List<NodeId> silentMembers = List.of();
+    /** Whether comparisons with the other members fail, as if the node were cut off. */
+    volatile boolean isInMinority;
     /** A change of the access keys that the node learns of from the next comparison. */
     final AtomicReference<AccessKeyChange> missedChange = new AtomicReference<>();
 
@@ -122,7 +124,9 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
             if (missed != null) {
                 return node.accessKeys().change(missed).chain(() -> compare(toAll));
             }
-            return node.accessKeys().compare(toAll).map(real -> new KeyComparison(real.isMajority(), silentMembers));
+            return node.accessKeys()
+                    .compare(toAll)
+                    .map(real -> new KeyComparison(real.isMajority() && !isInMinority, silentMembers));
         }
     }
 
@@ -255,6 +259,7 @@ public final class DynamoDbServer implements BeforeAllCallback, AfterEachCallbac
     @Override
     public void afterEach(ExtensionContext context) {
         silentMembers = List.of();
+        isInMinority = false;
         tables.all().keySet().forEach(name -> await(tables.delete(name, evenIfProtected -> {})));
     }
 
