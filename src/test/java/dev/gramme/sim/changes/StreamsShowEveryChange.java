@@ -320,10 +320,15 @@ public final class StreamsShowEveryChange {
                 == null;
     }
 
-    private int lostDisksSince(long nanos) {
-        return Stream.of(Losses.Kind.SILENT, Losses.Kind.WIPED_DISK, Losses.Kind.REMOVED)
-                .mapToInt(loss -> cluster.history().losses().nodesWith(loss, nanos, Long.MAX_VALUE))
-                .sum();
+    /** Counts the nodes that have ever owned the key, and have lost data since that time. */
+    private long lostOwnersSince(Key key, long nanos) {
+        return cluster.rings()
+                .since(0)
+                .flatMap(ring -> ring.owners(cluster.partitionOf(key)).stream())
+                .distinct()
+                .filter(owner -> Stream.of(Losses.Kind.SILENT, Losses.Kind.WIPED_DISK, Losses.Kind.REMOVED)
+                        .anyMatch(loss -> cluster.history().losses().hasHad(owner, loss, nanos)))
+                .count();
     }
 
     /** Runs the healed cluster until the copy equals the bucket, or the time is up. Reading the backlog renews it. */
@@ -448,13 +453,13 @@ public final class StreamsShowEveryChange {
                 .toList();
     }
 
-    /** An event may show a write that is lost afterwards, and two lost disks may lose all notices of a write. */
+    /** An event may show a write that is lost afterwards, and two lost owners may lose all notices of a write. */
     private boolean isExcused(Key key, GetOutcome.Read copied, GetOutcome.Read read) {
         if (isHistory) {
             return false;
         }
         long writtenNanos = writesOf(key).isEmpty() ? 0 : writesOf(key).getLast().sentNanos;
-        return lostDisksSince(writtenNanos) >= 2
+        return lostOwnersSince(key, writtenNanos) >= 2
                 || (!isStrong
                         && copied.replicaState().siblings().stream()
                                 .map(Version::dot)

@@ -90,8 +90,10 @@ public final class RepeatsChangeNothing {
         cluster.timeline().runUntil(cluster.timeline().nowNanos() + 20 * Timeline.MILLI);
         List<Dot> after = dots(write.key());
         // If faulty memory has altered the stored value, the repetition looks like another write with the same key.
-        boolean isRightlyRefused =
-                status[0] == 422 && cluster.history().ledger().isAnyAltered(write);
+        boolean isRightlyRefused = status[0] == 422
+                && !cluster.history()
+                        .tally()
+                        .judges(getClass(), cluster.history().ledger().excuseForAltered(write));
         if ((status[0] != 204 && !isRightlyRefused) || !before.equals(after)) {
             found.add(write + " of " + write.key() + " was acknowledged. Its repetition was answered with " + status[0]
                     + ", and changed the versions " + before + " to " + after);

@@ -10,10 +10,12 @@ import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Excuse;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the cluster version is raised only when all members have been upgraded and nobody holds it, that it takes
@@ -49,6 +51,11 @@ public final class VersionRisesSafely extends LiveChecker {
         return !raised.isEmpty();
     }
 
+    /** The node that was asked may have lost the hold before it had told the others. */
+    private @Nullable Excuse excuseForLostHold(SimCluster cluster) {
+        return cluster.history().losses().excuseForMissing(1, heldNanos - RACE_NANOS, heldNanos, nowNanos());
+    }
+
     /** Takes a raised version that is now on the node's disk. The first of each step is the one that was decided. */
     public void saved(SimNode node, ClusterVersion version, SimCluster cluster) {
         Topology topology = Objects.requireNonNull(node.process()).topology();
@@ -62,9 +69,7 @@ public final class VersionRisesSafely extends LiveChecker {
                 addFinding(
                         node.id() + " raised the version of " + members + ", but only " + upgraded + " were upgraded");
             }
-            if (nowNanos() - RACE_NANOS > heldNanos
-                    && !isRaiseRequested
-                    && !cluster.history().losses().anyDiskLost()) {
+            if (nowNanos() - RACE_NANOS > heldNanos && !isRaiseRequested && judges(excuseForLostHold(cluster))) {
                 addFinding(node.id() + " raised a version that was held");
             }
         }

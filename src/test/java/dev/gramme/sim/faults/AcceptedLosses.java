@@ -7,11 +7,13 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.sim.checks.OnlyOwnersDenyKeys;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Excuse;
 import java.util.BitSet;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -83,6 +85,7 @@ final class AcceptedLosses {
             // A future owner serves no reads yet.
             return;
         }
+        node.cluster().history().tally().excused(OnlyOwnersDenyKeys.class, Excuse.COPIES_LOST);
         node.cluster()
                 .timeline()
                 .after(POLL_NANOS - 1, () -> node.disk().incompletePartitions().acceptLoss(partition));

@@ -20,6 +20,7 @@ public enum Excuse {
      *   <li>Lost votes for a table's definition excuse its items only if the table is forgotten, replaced or deleted.
      *   <li>After an unnoticed rollback or a restore of all disks, the simulator starts the index check, but only if
      *       all wrong entries belong to values that the rollback touched.
+     *   <li>The simulator accepts the loss of a partition only if a fault has left it without a complete replica.
      * </ul>
      */
     COPIES_LOST(Exemption.LOST_COPIES),
@@ -54,7 +55,7 @@ public enum Excuse {
     CLOCK_WITHOUT_WITNESS(Exemption.CLOCKS_WITHOUT_A_WITNESS),
     /**
      * Sloppy and local reads miss writes, and their conditions are best effort. A background delete misses writes that
-     * have reached no owner.
+     * have reached no owner. A document's put is refused if the replicas in reach lack what its client has read.
      */
     SLOPPY_QUORUM(Exemption.SLOPPY_QUORUMS),
     /** A key recognises only its latest resent writes, and a document's network partition must heal in time. */
@@ -125,6 +126,11 @@ public enum Excuse {
      * raises them.
      */
     NO_MAJORITY(Exemption.LOST_COPIES),
+    /**
+     * A surplus pod stopped before it had left the ring, and Kubernetes won't restart it. The simulator scales up again,
+     * as the nodes' alert asks.
+     */
+    LEAVE_STALLED(Exemption.FAILED_REQUESTS),
     /** Without {@code --zone-round-trip}, distant owners may abort a slow transaction ({@code transactions.md}). */
     ROUND_TRIP_NOT_SET(Exemption.FAILED_REQUESTS);
 

@@ -147,10 +147,12 @@ public final class VersionLedger {
         return altered.contains(dot);
     }
 
-    /** Returns whether any version of this write was altered. */
-    public boolean isAnyAltered(Write write) {
+    /** Returns why a retry of this write may look like another write; else null. */
+    public @Nullable Excuse excuseForAltered(Write write) {
         return ofWrite(write.number()).stream()
-                .anyMatch(m -> isAltered(m.version().dot()));
+                        .anyMatch(known -> isAltered(known.version().dot()))
+                ? Excuse.ALTERED_IN_MEMORY
+                : null;
     }
 
     public @Nullable KnownVersion find(Dot dot) {

@@ -28,8 +28,9 @@ public final class ValidWritesAreAccepted implements Checker {
         for (DocumentChange change : history.documents().changes()) {
             List<Write.Attempt> attempts = new ArrayList<>(change.write().attempts());
             boolean isOutdated = attempts.removeIf(attempt -> isRefusedAsOutdated(change, attempt, history));
-            history.tally().judges(getClass(), isOutdated ? Excuse.MEMORY_EXCEEDED : null);
-            attempts.removeIf(attempt -> isOutOfReach(change, attempt));
+            boolean isOutOfReach = attempts.removeIf(attempt -> isOutOfReach(change, attempt));
+            Excuse ofReach = isOutOfReach ? Excuse.SLOPPY_QUORUM : null;
+            history.tally().judges(getClass(), isOutdated ? Excuse.MEMORY_EXCEEDED : ofReach);
             attempts.removeIf(attempt -> hasFailedCondition(change, attempt, history));
             attempts.forEach(attempt -> check(change.write(), attempt, history, found));
         }
@@ -88,7 +89,9 @@ public final class ValidWritesAreAccepted implements Checker {
                 history.ledger().all().stream()
                         .noneMatch(known -> known.key().equals(write.key()) && known.siblings() >= MANY_SIBLINGS);
             // If faulty memory has altered the first attempt's value, its retry looks like another write.
-            case IDEMPOTENCY_KEY_REUSED -> !history.ledger().isAnyAltered(write);
+            case IDEMPOTENCY_KEY_REUSED ->
+                history.tally()
+                        .judges(ValidWritesAreAccepted.class, history.ledger().excuseForAltered(write));
             default -> failure.isSameEverywhere();
         };
     }

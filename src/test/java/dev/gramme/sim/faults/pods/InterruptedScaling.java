@@ -39,7 +39,8 @@ final class InterruptedScaling {
         restartTooFewPods();
         stopWhileShrinking();
         if (set.needsOperator()) {
-            settleAt(6, "after a stalled leave");
+            set.restartStalledPods(6);
+            await(set::isSettled, "the set does not settle at 6 pods after a stalled leave");
         }
     }
 

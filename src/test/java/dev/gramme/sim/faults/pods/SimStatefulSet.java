@@ -11,6 +11,7 @@ import dev.gramme.protocol.controlplane.follow.ProcessStage;
 import dev.gramme.protocol.controlplane.follow.RingStep;
 import dev.gramme.protocol.controlplane.follow.WantedSize;
 import dev.gramme.protocol.message.cluster.PodStatus;
+import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
@@ -18,6 +19,7 @@ import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
+import dev.gramme.sim.history.Excuse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,8 +72,13 @@ public final class SimStatefulSet {
     /** Injects one episode of a fault of {@link Fault#OF_PODS}. */
     public void inject(Fault fault, SimNode node, long nanos) {
         switch (fault) {
-            case SCALE_PODS ->
-                scale(isLeaveStalled ? cluster.nodes().size() : (int) dice.between(dice.chance(0.2) ? 2 : 3, 6));
+            case SCALE_PODS -> {
+                if (isLeaveStalled) {
+                    restartStalledPods(cluster.nodes().size());
+                } else {
+                    scale((int) dice.between(dice.chance(0.2) ? 2 : 3, 6));
+                }
+            }
             case DELETE_PODS ->
                 cluster.nodes().stream().filter(each -> dice.chance(0.5)).forEach(this::terminate);
             case EVICT_PODS -> evictInTurn(PODS.ordinal(node.id()), timeline.nowNanos() + nanos);
@@ -104,6 +111,14 @@ public final class SimStatefulSet {
     /** Whether the pods report a stalled leave, which {@link Fault#STALL_PODS} can cause. */
     boolean needsOperator() {
         return isLeaveStalled && cluster.scenario().has(Fault.STALL_PODS);
+    }
+
+    /** Scales up again, as an operator does after a stalled leave. */
+    void restartStalledPods(int size) {
+        if (size > sizes.now()) {
+            cluster.history().tally().excused(ClusterConverges.class, Excuse.LEAVE_STALLED);
+        }
+        scale(size);
     }
 
     void scale(int size) {
@@ -253,7 +268,7 @@ public final class SimStatefulSet {
         while (hasTime.getAsBoolean() && !isSettled()) {
             timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
             if (isLeaveStalled) {
-                scale(cluster.nodes().size());
+                restartStalledPods(cluster.nodes().size());
             }
         }
         if (!isSettled()) {
