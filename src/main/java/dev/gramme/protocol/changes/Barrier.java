@@ -32,7 +32,7 @@ import java.util.function.Predicate;
  * also waits for all members that are up, because one of them may have the only copy of a write.
  *
  * <p>Once a stream of keys has ended, no later event will correct one whose read has missed a write. So a round then
- * waits for the ring to settle, and has two {@linkplain Stage stages}, which bring every write to all owners that are up.
+ * waits for the ring to settle, and has two {@linkplain Stage stages}, which bring every write to all running owners.
  * The members that are absent must be too few to have acknowledged a write by themselves.
  */
 final class Barrier {

@@ -70,7 +70,7 @@ public final class ChangeStreams {
 
     private static final int CATCH_UP_ROUND_TRIPS = 20;
 
-    /** How long one attempt to close a shard waits for earlier writes, which may take exchanges of all its partitions. */
+    /** How long one attempt to close a shard waits for earlier writes. All its partitions may need exchanges. */
     private static final int CLOSE_MILLIS = 3_600_000;
 
     /** Shards that a node closes at once although no request needs them. */

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * ring than the sender.
  */
 public final class Flushes {
-    /** What must hold in a partition before a flush looks for its notices. Asked repeatedly until it does. */
+    /** A flush looks for the notices of a partition only once this holds, and asks repeatedly until then. */
     public interface Precondition {
         /**
          * @param sinceNanos when the flush began at this loop

@@ -68,8 +68,8 @@
  * Barrier}, {@link Flushes}), as it does for the position {@code now}, and then <em>closes</em> the shard with an empty
  * last page. That head expires like all pages. The bucket's next stream begins only after all shards are closed.
  *
- * <p>In a stream of keys, a write from before the end may still lie in hints, or on too few owners for a read to find it.
- * So the node first has all members deliver their hints, and then all owners compare their replicas ({@link
+ * <p>In a stream of keys, a write from before the end may still lie in hints, or on too few owners for a read to find
+ * it. So the node first has all members deliver their hints, and then all owners compare their replicas ({@link
  * WriteSpread}). An owner that gets a version dated before the end still adds a notice.
  */
 @NullMarked

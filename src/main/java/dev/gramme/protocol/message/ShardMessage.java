@@ -35,7 +35,7 @@ public sealed interface ShardMessage extends Message {
      * @param absent the members for which the sender does not wait; empty for {@link Stage#NOTICES}
      */
     record Flush(long id, Shard shard, long ring, Stage stage, List<NodeId> absent) implements ShardMessage {
-        /** What a loop waits for before it looks for notices. The last two come in turn when a stream of keys ends. */
+        /** The work that a loop finishes before it looks for notices. An ended stream of keys needs the last two. */
         public enum Stage {
             /** Nothing. */
             NOTICES,

@@ -127,8 +127,8 @@ public enum Excuse {
      */
     NO_MAJORITY(Exemption.LOST_COPIES),
     /**
-     * A surplus pod stopped before it had left the ring, and Kubernetes won't restart it. The simulator scales up again,
-     * as the nodes' alert asks.
+     * A surplus pod stopped before it had left the ring, and Kubernetes won't restart it. The simulator scales up
+     * again, as the nodes' alert asks.
      */
     LEAVE_STALLED(Exemption.FAILED_REQUESTS),
     /** Without {@code --zone-round-trip}, distant owners may abort a slow transaction ({@code transactions.md}). */
