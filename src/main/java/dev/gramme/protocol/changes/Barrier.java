@@ -237,7 +237,10 @@ final class Barrier {
 
     private void giveUpOverdue(List<Waiter> waiters) {
         long nowNanos = requests.nowNanos();
-        Predicate<Waiter> isOverdue = waiter -> nowNanos - waiter.endNanos >= 0;
+        // No member answers for a stream that its bucket has forgotten.
+        boolean isKnown = requests.node.buckets().get(shard.bucket()) instanceof BucketProperties bucket
+                && bucket.streamWith(shard.stream()) != null;
+        Predicate<Waiter> isOverdue = waiter -> !isKnown || nowNanos - waiter.endNanos >= 0;
         List<Waiter> overdue = waiters.stream().filter(isOverdue).toList();
         waiters.removeIf(isOverdue);
         overdue.forEach(waiter -> waiter.then.accept(false));

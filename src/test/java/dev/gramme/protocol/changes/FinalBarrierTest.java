@@ -76,6 +76,15 @@ class FinalBarrierTest {
         assertThat(latest().stage()).isEqualTo(Stage.HINTS);
     }
 
+    @Test
+    void it_gives_up_once_the_stream_is_forgotten() {
+        end();
+        node.keys.buckets = Catalogue.EMPTY.with(BucketProperties.defaults("b", 3));
+        node.keys.pass(Barrier.REPEAT_MILLIS + 1);
+
+        assertThat(results).containsExactly(false);
+    }
+
     private void end() {
         node.keys.buckets =
                 Catalogue.EMPTY.with(BucketProperties.defaults("b", 3).at(9).with(new EndedStream(node.stream, 9, "")));
