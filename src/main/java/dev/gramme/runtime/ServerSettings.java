@@ -219,7 +219,7 @@ record ServerSettings(
                 loops,
                 ExchangeLimits.DEFAULT.withInterval(repairMillis),
                 hints,
-                PurgeLimits.DEFAULT.withAge(collectAfterMillis).withQueue(maxQueuedBytes),
+                PurgeLimits.DEFAULT.withAge(collectAfterMillis),
                 Runtime.getRuntime().maxMemory());
     }
 

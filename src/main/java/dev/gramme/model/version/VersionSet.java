@@ -2,7 +2,6 @@ package dev.gramme.model.version;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -444,49 +443,6 @@ public record VersionSet(
     static boolean isSameWrite(Version a, Version b) {
         Bytes key = a.content().idempotencyKey();
         return !key.isEmpty() && key.equals(b.content().idempotencyKey());
-    }
-
-    /**
-     * Returns a state with only the siblings that {@code dots} accepts, as if this node had never received the others.
-     * The context omits the dots of the removed siblings, so it does not claim that they were replaced. It still covers
-     * later dots of their actors, because a sibling that stays may have replaced those.
-     *
-     * <p>The version vector must cover every sibling. So one that comes after a removed one of the same actor is
-     * removed too, and that actor's dots end before both.
-     *
-     * <p>A node that has missed a purge gives up its data, which may have deleted values. It keeps only the versions
-     * that it has created since its start, and this picks them out.
-     *
-     * @return {@link #EMPTY} if no sibling is left, or if the owners of a strong key have agreed on the state
-     */
-    public VersionSet restrictedTo(Predicate<Dot> dots) {
-        List<Version> kept = new ArrayList<>(siblings.size());
-        CausalContext seen = context;
-        for (Version sibling : siblings) {
-            Dot dot = sibling.dot();
-            long contiguous = seen.contiguousCounterOf(dot.actor());
-            if (!dots.test(dot)) {
-                seen = seen.withoutDots(List.of(dot));
-            } else if (dot.counter() <= contiguous) {
-                kept.add(sibling);
-            } else {
-                seen = seen.truncatedBefore(new Dot(dot.actor(), contiguous + 1));
-            }
-        }
-        return kept.isEmpty() || register != null ? EMPTY : new VersionSet(seen, kept, replaced.coveredBy(seen));
-    }
-
-    /**
-     * Returns the same siblings with a context that has no dots beyond {@code seen}, except those of the siblings and
-     * the earlier ones of their actors, which the version vector must cover. Not for the state of a strong key.
-     */
-    public VersionSet replacingOnly(CausalContext seen) {
-        CausalContext allowed = seen;
-        for (Version sibling : siblings) {
-            allowed = allowed.withUpTo(sibling.dot());
-        }
-        CausalContext left = context.intersection(allowed);
-        return new VersionSet(left, siblings, replaced.coveredBy(left));
     }
 
     /**

@@ -12,7 +12,6 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
@@ -138,10 +137,8 @@ public final class Admission {
         if (!isConfirmedFor(request.quorum(), event.cluster().view())) {
             return failed(Failure.UNAVAILABLE, self + RING_UNCONFIRMED);
         }
-        // A new version of a document contains the old copy, and a quarantine would keep it.
-        if (event.cluster().purgeFences().mayHoldPurgedValues(request.partition())
-                && event.cluster().policy(request.key()) == ConflictPolicy.MERGE
-                && !(request.write() instanceof Renewal)) {
+        // The partition is about to be quarantined, and the new version would go with it.
+        if (event.cluster().purgeFences().hasMissedPurge(request.partition())) {
             return failed(Failure.UNAVAILABLE, self + " has missed a purge of tombstones: try again");
         }
         ClusterView view = event.cluster().view();

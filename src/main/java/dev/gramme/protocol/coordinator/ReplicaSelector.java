@@ -42,7 +42,7 @@ public final class ReplicaSelector {
      *
      * <p>Owners in this site come before those of other sites, so each site has its own first owner of a document.
      * Within a site, slow owners come after the others. {@link RestartedOwners} come after those of all sites.
-     * If others may refuse this node's versions because of its purge fence, it comes after all nodes that are up.
+     * If this node's purge fence is or may be outdated, it comes after all nodes that are up.
      */
     public static List<NodeId> coordinators(CommandRequest request, EventContext event, CoordinatorContext context) {
         NodeId self = context.self();
@@ -56,7 +56,11 @@ public final class ReplicaSelector {
         if (!request.isStrong()) {
             context.restartedOwners()
                     .moveBack(nodes, request.partition(), context.local().isActorProvisional(), event);
-            moveBackIfFenceLags(nodes, request.partition(), event.cluster(), self);
+            ClusterState cluster = event.cluster();
+            if (hasLaggingFence(request.partition(), cluster, self) || mayHaveMissedPurge(request, cluster, self)) {
+                nodes.sort(Comparator.comparing((NodeId node) -> !cluster.view().isWritable(node))
+                        .thenComparing(self::equals));
+            }
         }
         if (avoidsDisk && nodes.remove(self)) {
             nodes.add(self);
@@ -99,14 +103,34 @@ public final class ReplicaSelector {
      * member. So while an owner is down, it lets others coordinate, and stores their versions. For a fallback the
      * promise counts, because a version that it merges with its hints carries that fence.
      */
-    private static void moveBackIfFenceLags(List<NodeId> nodes, int partition, ClusterState cluster, NodeId self) {
+    private static boolean hasLaggingFence(int partition, ClusterState cluster, NodeId self) {
         PurgeFences fences = cluster.purgeFences();
         PurgeFence own = cluster.owns(self, partition) ? fences.fence(partition) : fences.promisedFence(partition);
-        if (own.isOlderThan(fences.forwardingFence(partition))
-                && !cluster.forWrites(partition).missing().isEmpty()) {
-            nodes.sort(Comparator.comparing((NodeId node) -> !cluster.view().isWritable(node))
-                    .thenComparing(self::equals));
-        }
+        return own.isOlderThan(fences.forwardingFence(partition))
+                && !cluster.forWrites(partition).missing().isEmpty();
+    }
+
+    /**
+     * This owner has started while the other owners are down, so nobody has told it whether its disk has missed a purge.
+     * If it has, and the fallback's disk too, both would later discard a version that this node has built on its
+     * replica. A version that the fallback creates owes nothing to an old disk, and survives in its hint.
+     */
+    private static boolean mayHaveMissedPurge(CommandRequest request, ClusterState cluster, NodeId self) {
+        int partition = request.partition();
+        return cluster.purgeFences().awaitsOwners(partition)
+                && !request.isStrong()
+                && !request.isStrict()
+                && cluster.owns(self, partition)
+                && cluster.view().topology().remainingOwners(partition, self).stream()
+                        .noneMatch(cluster.view()::isWritable);
+    }
+
+    /** Whether this node {@linkplain #mayHaveMissedPurge may have missed a purge}, and the sender can stand in for it. */
+    public static boolean leavesToFallback(CommandRequest request, NodeId sender, ClusterState cluster, NodeId self) {
+        return mayHaveMissedPurge(request, cluster, self)
+                && !cluster.owns(sender, request.partition())
+                && cluster.view().isWritable(sender)
+                && cluster.view().walk(request.partition()).contains(sender);
     }
 
     /** Moves the slow owners behind the other owners. If all are slow, their order stays. */

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.core;
 
-import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.PurgeFence;
 
 /**
@@ -77,21 +76,18 @@ public interface PurgeFences {
     PurgeFence minimumMergeFence(int partition);
 
     /**
-     * Whether this node started with data of the partition, and has yet to hear the fences of another owner, one of
-     * which may be reachable. Until then it can't tell whether its disk has missed a purge.
+     * Whether no other owner has told this node its fences since it started. Until then it can't tell whether its disk
+     * has missed a purge.
      */
-    default boolean awaitsOwners(int partition, ClusterView view) {
+    default boolean awaitsOwners(int partition) {
         return false;
     }
 
-    /** Asks the other owners for their fences at the end of this event. */
-    default void askOwners(int partition) {}
-
     /**
-     * Whether this node started with data of the partition, has heard of a purge that it never promised, and has not
-     * yet quarantined that data or decided to keep it.
+     * Whether this node has heard of a purge that it never promised, and has not yet quarantined its data or decided to
+     * keep it.
      */
-    default boolean mayHoldPurgedValues(int partition) {
+    default boolean hasMissedPurge(int partition) {
         return false;
     }
 

@@ -13,7 +13,6 @@ import dev.gramme.protocol.backup.restore.BackupContents;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.DiskReads;
@@ -45,8 +44,6 @@ import org.jspecify.annotations.Nullable;
 final class LocalPurgeStore implements PurgeStore {
     /** The least that an entry counts towards the size of a page. It is low, because candidates are only inspected. */
     private static final int MIN_ENTRY_BYTES = 128;
-    /** The pause after a failure to mark a partition incomplete. Otherwise each tick would retry and log it. */
-    private static final int MARKER_RETRY_MILLIS = 1_000;
 
     private static final System.Logger LOG = System.getLogger(LocalPurgeStore.class.getName());
 
@@ -57,8 +54,7 @@ final class LocalPurgeStore implements PurgeStore {
     private final Coordinator coordinator;
     private final IncompletePartitions incompletePartitions;
     private final BiPredicate<Key, VersionSet> isKept;
-    private final QuarantinePlanner quarantine;
-    private long nextMarkerNanos = Long.MIN_VALUE;
+    private final OutdatedHints outdatedHints;
 
     /** @param isKept tells which states must stay, whatever their age */
     LocalPurgeStore(
@@ -69,7 +65,7 @@ final class LocalPurgeStore implements PurgeStore {
             Coordinator coordinator,
             IncompletePartitions incompletePartitions,
             BiPredicate<Key, VersionSet> isKept,
-            QuarantinePlanner quarantine) {
+            OutdatedHints outdatedHints) {
         this.replica = replica;
         this.store = store;
         this.hints = hints;
@@ -77,7 +73,7 @@ final class LocalPurgeStore implements PurgeStore {
         this.coordinator = coordinator;
         this.incompletePartitions = incompletePartitions;
         this.isKept = isKept;
-        this.quarantine = quarantine;
+        this.outdatedHints = outdatedHints;
     }
 
     @Override
@@ -114,6 +110,11 @@ final class LocalPurgeStore implements PurgeStore {
     public boolean isIncomplete(int partition) {
         // A lost partition counts too. It may need a backup, and a purge would make its backups too old to restore.
         return incompletePartitions.statusOf(partition) != ReplicaStatus.OK;
+    }
+
+    @Override
+    public boolean isRebuildingDamage(int partition) {
+        return incompletePartitions.isDamaged(partition) && incompletePartitions.isIncomplete(partition);
     }
 
     @Override
@@ -308,45 +309,13 @@ final class LocalPurgeStore implements PurgeStore {
     }
 
     @Override
-    public boolean findOwnVersions(int partition, EventContext event) {
-        boolean isFound = quarantine.findMinted(partition, event);
-        // The search takes several ticks, and the partition may hold deleted values until its quarantine. Mark it
-        // incomplete now, so that reads do not rely on it meanwhile.
-        boolean needsMarker = !isFound && !incompletePartitions.isIncomplete(partition);
-        if (needsMarker && event.nanos() >= nextMarkerNanos && !prepareQuarantine(partition)) {
-            nextMarkerNanos = event.nanosIn(MARKER_RETRY_MILLIS);
-        }
-        return isFound;
-    }
-
-    @Override
-    public boolean isFindingOwnVersions(int partition) {
-        return quarantine.isSearching(partition);
-    }
-
-    @Override
-    public @Nullable List<Mutation> ownVersionsToKeep(int partition) {
-        return quarantine.mintedInThisBoot(partition);
-    }
-
-    @Override
-    public void quarantineFailed(int partition) {
-        // The log has refused the quarantine, so the outdated data is visible again. A rebuild that ran meanwhile did
-        // not see that data, and must not make the partition complete. Marking it again counts as another loss, which
-        // prevents that, and writes nothing to the disk.
-        if (incompletePartitions.isIncomplete(partition)) {
-            incompletePartitions.markIncomplete(partition);
-        }
-    }
-
-    @Override
     public void forgetHintFences() {
         replica.forgetHintFences();
     }
 
     @Override
-    public HintDrops hintDrops(int partition, PurgeFence fence, boolean minted) {
-        HintDrops drops = quarantine.withoutHints(partition, fence, minted);
+    public HintDrops hintDrops(int partition, PurgeFence fence) {
+        HintDrops drops = outdatedHints.drops(partition, fence);
         // The dropped hints may have versions of the hint actor, which may write only while it has them all.
         if (!drops.mutations().isEmpty()) {
             dots.renewHintActor();

@@ -164,10 +164,9 @@ final class PlaneComponents {
                 topology.epoch());
 
         // The purge of tombstones.
-        QuarantinePlanner quarantine =
-                new QuarantinePlanner(replica, store, hints, settings.purges().keptBytes());
+        OutdatedHints outdatedHints = new OutdatedHints(replica, hints);
         LocalPurgeStore purgeStore = new LocalPurgeStore(
-                replica, store, hints, dots, coordinator, incompletePartitions, this::isKeptForHistory, quarantine);
+                replica, store, hints, dots, coordinator, incompletePartitions, this::isKeptForHistory, outdatedHints);
         this.fences = new PartitionFences(self, topology, purgeStore);
         this.purge = new TombstonePurge(
                 self,

@@ -121,7 +121,6 @@ final class DocumentWriter {
         Content content = changed.content();
         Version version = new Version(dot, time, content);
         VersionSet after = rememberingResent(remembering.put(replaced, version), commands, changed, event);
-        minter.documentWritten(fresh.getFirst().key());
         if (changed instanceof PreviousState previous) {
             decoded.add(version, previous);
         }

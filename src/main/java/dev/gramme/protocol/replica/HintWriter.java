@@ -51,10 +51,13 @@ final class HintWriter {
         if (!existing.isEmpty()) {
             return UnorderedWrites.mergeHints(existing, state).applyPolicy(policy);
         }
-        return pointer
-                ? VersionSet.EMPTY
-                : UnorderedWrites.mergeHints(stateView.owned(partition, key), state)
-                        .applyPolicy(policy);
+        if (pointer) {
+            return VersionSet.EMPTY;
+        }
+        // The pointer becomes a state, which includes this node's replica and is as old as that.
+        hintFences.forget(key);
+        return UnorderedWrites.mergeHints(stateView.owned(partition, key), state)
+                .applyPolicy(policy);
     }
 
     /** Returns the mutation that stores the {@link #hint}. */
@@ -105,6 +108,10 @@ final class HintWriter {
         boolean pointer = hint.isEmpty();
         boolean owned = clusterState.owns(self, partition);
         VersionSet state = pointer ? stateView.owned(partition, key) : hint;
+        if (pointer) {
+            // The new hints may copy this node's replica, which is of unknown age.
+            hintFences.forget(key);
+        }
         List<Mutation> mutations = new ArrayList<>(recipients.size() + 1);
         // The hint may point to a state that this node no longer has. Then there is nothing to pass on.
         for (NodeId recipient : state.isEmpty() ? List.<NodeId>of() : recipients) {

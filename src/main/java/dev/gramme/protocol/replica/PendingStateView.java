@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +52,6 @@ public final class PendingStateView {
     private final long[] lastEnded = new long[WRITE_SLOTS];
 
     private BooleanSupplier isDiskHung = () -> false;
-    private Consumer<Mutation.SetState> watcher = set -> {};
 
     PendingStateView(ReplicaStore store, HintedStates hints) {
         this.store = store;
@@ -102,11 +100,6 @@ public final class PendingStateView {
     /** A read from a hung disk would stop the whole loop, so it fails instead, as after an I/O error. */
     public void failReadsWhile(BooleanSupplier isHung) {
         isDiskHung = isHung;
-    }
-
-    /** Sets the one watcher that gets each write of an owned state. */
-    public void watchWrites(Consumer<Mutation.SetState> next) {
-        watcher = next;
     }
 
     /** @throws StoreBrokenException if the store can't be read */
@@ -162,10 +155,7 @@ public final class PendingStateView {
         for (int i = 0; i < mutations.size(); i++) {
             Mutation mutation = mutations.get(i);
             switch (mutation) {
-                case Mutation.SetState set -> {
-                    remember(new Location(set.key(), null), set.state(), writeId, locations);
-                    watcher.accept(set);
-                }
+                case Mutation.SetState set -> remember(new Location(set.key(), null), set.state(), writeId, locations);
                 case Mutation.SetHint set -> {
                     Location location = new Location(set.key(), set.owner());
                     hintedThisEvent.add(location);

@@ -62,7 +62,6 @@ public final class Replica implements LocalReplica {
     private final StateMerger stateMerger;
     private final HintWriter hints;
     private final HintFences hintFences = new HintFences();
-    private final CurrentBootDots currentBootDots = new CurrentBootDots();
     private final VersionMinter minter;
     private final VersionWriter versionWriter;
     private final ListResponder listResponder;
@@ -83,7 +82,7 @@ public final class Replica implements LocalReplica {
         HybridLogicalClock clock = new HybridLogicalClock();
         this.stateMerger = new StateMerger(dots, clock);
         this.hints = new HintWriter(self, stateView, stateMerger, hintFences);
-        this.minter = new VersionMinter(dots, clock, currentBootDots);
+        this.minter = new VersionMinter(dots, clock);
         this.versionWriter = new VersionWriter(stateView, hints, stateMerger, minter, new DocumentWriter(minter));
         this.listResponder = new ListResponder(self, store, stateView, dots, incompletePartitions, sortedViews);
         this.batchCheck = new BatchReadCheck(self, store, stateView);
@@ -131,16 +130,6 @@ public final class Replica implements LocalReplica {
 
     BatchReadCheck batchCheck() {
         return batchCheck;
-    }
-
-    /** The keys for which this replica has created a version in this boot. */
-    public MintedKeys mintedKeys() {
-        return currentBootDots.keys();
-    }
-
-    /** Returns the part of {@code state} that this replica created in this boot. */
-    public VersionSet mintedInThisBoot(Key key, VersionSet state) {
-        return currentBootDots.partOf(key, state);
     }
 
     /** Whether the state that this node holds of the key as an owner is on its disk. */
@@ -272,7 +261,8 @@ public final class Replica implements LocalReplica {
         if (isOutdated(readFence, target, event)) {
             return OUTDATED;
         }
-        PurgeFence fence = PurgeFence.min(fenceOfPut(target, event), fenceOfRead(readFence, target, event));
+        PurgeFence fence =
+                PurgeFence.min(fenceOfPut(target, event), fenceOfRead(found.state(), readFence, target, event));
         return versionWriter.put(put, target, fence, event);
     }
 
@@ -280,7 +270,8 @@ public final class Replica implements LocalReplica {
         PurgeFence readFence = refreshedFence(renewal.replicaState(), renewal.fence(), target, event);
         return isOutdated(readFence, target, event)
                 ? OUTDATED
-                : versionWriter.renew(renewal, target, fenceOfRead(readFence, target, event), event);
+                : versionWriter.renew(
+                        renewal, target, fenceOfRead(renewal.replicaState(), readFence, target, event), event);
     }
 
     /**
@@ -290,10 +281,11 @@ public final class Replica implements LocalReplica {
      */
     private PurgeFence refreshedFence(VersionSet read, PurgeFence found, WriteTarget target, EventContext event) {
         PurgeFence current = event.cluster().purgeFences().fence(target.partition());
-        return found.isOlderThan(current)
-                        && versionWriter.held(target).context().covers(read.context())
-                ? current
-                : found;
+        return found.isOlderThan(current) && holdsAllOf(read, target) ? current : found;
+    }
+
+    private boolean holdsAllOf(VersionSet read, WriteTarget target) {
+        return versionWriter.held(target).context().covers(read.context());
     }
 
     /** Whether a read under this fence is too old for this node to store its result. */
@@ -315,11 +307,8 @@ public final class Replica implements LocalReplica {
             return fences.fence(partition);
         }
         // A client's write is new, whatever fence this node has heard of. But it is merged with any hints of the key,
-        // and the result then carries their fence. Before the first promise, save the memory for an entry: after a
-        // missed purge, the node keeps the versions that it has minted since its start anyway.
-        if (!fences.promisedFence(partition).isNone()) {
-            hints.recordFence(partition, target.key(), PurgeFence.HIGHEST);
-        }
+        // and the result then carries their fence.
+        hints.recordFence(partition, target.key(), PurgeFence.HIGHEST);
         return stateView.hinted(partition, target.key()).isEmpty()
                 ? fences.fence(partition)
                 : fences.promisedFence(partition);
@@ -329,12 +318,13 @@ public final class Replica implements LocalReplica {
      * Returns the fence of a state that includes the result of a read, which was made under the fence {@code found}.
      * Like {@link #fenceOfPut}, it also records the fence of a fallback's hint.
      */
-    private PurgeFence fenceOfRead(PurgeFence found, WriteTarget target, EventContext event) {
+    private PurgeFence fenceOfRead(VersionSet read, PurgeFence found, WriteTarget target, EventContext event) {
         PurgeFences fences = event.cluster().purgeFences();
         if (target.isOwned()) {
             return PurgeFence.min(found, fences.fence(target.partition()));
         }
-        hints.recordFence(target.partition(), target.key(), found);
+        // A read that adds nothing to the hints does not make them any older.
+        hints.recordFence(target.partition(), target.key(), holdsAllOf(read, target) ? PurgeFence.HIGHEST : found);
         return PurgeFence.min(found, fences.promisedFence(target.partition()));
     }
 

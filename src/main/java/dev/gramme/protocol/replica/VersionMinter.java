@@ -3,17 +3,17 @@ package dev.gramme.protocol.replica;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.PutCommand;
-import dev.gramme.model.ring.Key;
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.report.MetricEvent;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives each new version its dot and its hybrid logical time.
@@ -25,12 +25,11 @@ import dev.gramme.protocol.core.report.MetricEvent;
 final class VersionMinter {
     private final DotSource dots;
     private final HybridLogicalClock clock;
-    private final CurrentBootDots currentBootDots;
+    private @Nullable Dot last;
 
-    VersionMinter(DotSource dots, HybridLogicalClock clock, CurrentBootDots currentBootDots) {
+    VersionMinter(DotSource dots, HybridLogicalClock clock) {
         this.dots = dots;
         this.clock = clock;
-        this.currentBootDots = currentBootDots;
     }
 
     /**
@@ -68,19 +67,9 @@ final class VersionMinter {
             renew(owned, out);
         }
         Dot dot = owned ? dots.mint() : dots.mintForHint();
-        currentBootDots.minted(dot);
-        currentBootDots.keys().add(command.key());
+        Invariants.check(last == null || last.actor() != dot.actor() || last.compareTo(dot) < 0, "counters only rise");
+        last = dot;
         return dot;
-    }
-
-    /** Call this with each new value or tombstone: see {@link CurrentBootReplacements#written}. */
-    void valueWritten(Key key, VersionSet before, CausalContext seen, VersionSet after) {
-        currentBootDots.replacements().written(key, before, seen, after);
-    }
-
-    /** A new version of a document contains all earlier ones, so a quarantine must keep the key's whole context. */
-    void documentWritten(Key key) {
-        currentBootDots.replacements().forget(key);
     }
 
     /**

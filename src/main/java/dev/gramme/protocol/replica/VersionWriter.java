@@ -279,7 +279,6 @@ final class VersionWriter {
                 .rememberingRecent(before, event.now().wallMillis())
                 .applyPolicy(bucket.policy())
                 .rememberingOverridden(version);
-        minter.valueWritten(command.key(), before, replaces, after);
         return stateWith(version, command, after);
     }
 

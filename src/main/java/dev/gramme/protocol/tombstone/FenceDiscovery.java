@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * that was overtaken by this one, or it was a member before. They can't be older than its own last promise. So it waits
  * for all owners, and drops them only if an owner has purged something since that promise.
  *
- * <p>A member that starts also asks, but only its changes of documents wait for an answer
- * ({@link PartitionFences#awaitsOwners}). It would hear of missed purges anyway; the sooner it does, the less data it
+ * <p>A member that starts also asks, but no request waits for an answer
+ * ({@link PartitionFences#awaitsOwners}). It would hear of missed purges anyway; the sooner it does, the fewer writes it
  * must quarantine. It asks again if it learns of a ring without having seen the change: a node that founded the cluster
  * and has lost its disk starts with the cluster's first ring, whose owners may know nothing.
  */
@@ -58,9 +58,6 @@ final class FenceDiscovery {
     static final int MAX_RELAXED_RETRY_MILLIS = 5_000;
     /** Requests sent in one event. */
     private static final int REQUESTS_PER_EVENT = 64;
-
-    /** The time that a node gets after its start to find the members that are up. */
-    private static final int START_MILLIS = 1_000;
 
     private static final long NOT_ASKED = 0;
 
@@ -111,9 +108,6 @@ final class FenceDiscovery {
     private Proposal.@Nullable Id proposal;
 
     private Topology topology;
-    /** When {@link #START_MILLIS} are over; null before the first event. */
-    private @Nullable Long startEndNanos;
-
     private long retryNanos;
     /** 0 to ask at once. */
     private int retryMillis;
@@ -167,7 +161,9 @@ final class FenceDiscovery {
         if (!askedAtStart && next.settled().members().containsKey(self)) {
             askedAtStart = true;
             for (int p : loopPartitions.among(next.settled().partitions())) {
-                ask(p);
+                if (!ask(p)) {
+                    fences.stopAwaitingOwners(p);
+                }
             }
         }
     }
@@ -237,22 +233,6 @@ final class FenceDiscovery {
             askNow();
         }
         tick(event);
-    }
-
-    /** Asks at once about the partitions for which requests wait. Like those requests, it also tries suspects. */
-    void eventEnded(EventContext event) {
-        if (startEndNanos == null) {
-            startEndNanos = event.nanosIn(START_MILLIS);
-        } else if (event.nanos() - startEndNanos >= 0) {
-            fences.startEnded();
-        }
-        while (fences.takeWanted() instanceof Integer partition) {
-            for (NodeId owner : topology.remainingOwners(partition, self)) {
-                if (event.cluster().view().mayAnswer(owner)) {
-                    send(new Question(partition, owner), event.out());
-                }
-            }
-        }
     }
 
     void tick(EventContext event) {
@@ -366,9 +346,9 @@ final class FenceDiscovery {
             purgedFences.computeIfPresent(p, (q, purgedFence) -> PurgeFence.max(purgedFence, reply.purgedFence()));
             // An owner that has lost data may report a fence below the purges of the other owners, and a joining node
             // may promise that fence first. So note every reported purge: one above the promise counts as missed, and
-            // FenceJournal reacts to it once the first promise is durable.
+            // MissedPurges reacts to it once the first promise is durable.
             fences.observe(p, reply.fence(), reply.purgedFence());
-            fences.ownerAnswered(p);
+            fences.stopAwaitingOwners(p);
             if (fences.acceptsNothing(p)) {
                 firstFences.putIfAbsent(p, reply.fence());
                 promiseFirst(p, firstFences.get(p), out);

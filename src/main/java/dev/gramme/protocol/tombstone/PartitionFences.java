@@ -1,16 +1,12 @@
 package dev.gramme.protocol.tombstone;
 
-import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.PurgeFences;
 import java.util.Arrays;
-import java.util.NavigableSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The current, promised and purged fence of each partition of one data loop.
@@ -48,7 +44,7 @@ public final class PartitionFences implements PurgeFences {
 
         /** Whether this node had no states or hints of the partition when it started. */
         boolean startedEmpty;
-        /** Whether this node started with data, and no other owner has told it its fences since. */
+        /** Whether no other owner has told this node its fences since it started. */
         boolean awaitsOwners;
 
         State(PurgeFence promised, PurgeFence restore) {
@@ -69,11 +65,8 @@ public final class PartitionFences implements PurgeFences {
     /** By partition, purges that this node has heard of and never promised. */
     private SortedMap<Integer, PurgeFence> missed = new TreeMap<>();
 
-    /** The partitions for whose fences a request has waited in this event. */
-    private final NavigableSet<Integer> wanted = new TreeSet<>();
-
-    /** Whether this node has only just started, so that it may take members for down that it has not found yet. */
-    private boolean isStarting = true;
+    /** By partition, see {@link #inheritedPurges}. */
+    private final SortedMap<Integer, PurgeFence> inherited = new TreeMap<>();
 
     private Topology topology;
 
@@ -91,43 +84,27 @@ public final class PartitionFences implements PurgeFences {
     void started(int partition, boolean asksOwners) {
         State state = states[partition];
         state.startedEmpty = !purgeStore.holds(partition) && !purgeStore.keepsHints(partition);
-        state.awaitsOwners = asksOwners && !state.startedEmpty;
+        state.awaitsOwners = asksOwners;
     }
 
     boolean startedEmpty(int partition) {
         return states[partition].startedEmpty;
     }
 
-    /** Notes that this node has had the time to find the members that are up. */
-    void startEnded() {
-        isStarting = false;
-    }
-
     @Override
-    public boolean awaitsOwners(int partition, ClusterView view) {
+    public boolean awaitsOwners(int partition) {
         return states[partition].awaitsOwners
-                && view.topology().remainingOwners(partition, self).stream()
-                        .anyMatch(owner -> isStarting || view.mayAnswer(owner));
+                && !topology.remainingOwners(partition, self).isEmpty();
     }
 
-    @Override
-    public void askOwners(int partition) {
-        wanted.add(partition);
-    }
-
-    /** Removes and returns a partition that was passed to {@link #askOwners}; null if there is none. */
-    @Nullable
-    Integer takeWanted() {
-        return wanted.pollFirst();
-    }
-
-    void ownerAnswered(int partition) {
+    /** Notes that another owner has told its fences, or that there is none to ask. */
+    void stopAwaitingOwners(int partition) {
         states[partition].awaitsOwners = false;
     }
 
     @Override
-    public boolean mayHoldPurgedValues(int partition) {
-        return !startedEmpty(partition) && isUnpromised(partition, states[partition].reportedPurge);
+    public boolean hasMissedPurge(int partition) {
+        return isUnpromised(partition, states[partition].reportedPurge);
     }
 
     /**
@@ -179,12 +156,21 @@ public final class PartitionFences implements PurgeFences {
 
     @Override
     public PurgeFence minimumMergeFence(int partition) {
-        return PurgeFence.max(purgeStore.purgedFence(partition), states[partition].mergeFloor);
+        State state = states[partition];
+        PurgeFence minimum = PurgeFence.max(purgeStore.purgedFence(partition), state.mergeFloor);
+        // An owner that has promised a fence and not purged relies on its tombstones to defeat older copies. This one
+        // has lost them, and the others may have purged theirs.
+        return state.stored.isNewerThan(minimum) && isRefilling(partition) ? state.stored : minimum;
+    }
+
+    private boolean isRefilling(int partition) {
+        return purgeStore.isRebuildingDamage(partition)
+                && !topology.remainingOwners(partition, self).isEmpty();
     }
 
     /**
      * Takes note of another node's fences, each NONE if unknown. A purged fence above this node's promise reveals a
-     * missed purge, to which {@link FenceJournal} reacts.
+     * missed purge, to which {@link MissedPurges} reacts.
      *
      * <p>A fence exists only after all owners have confirmed the keys of its purge. So a node that does not own the
      * partition adopts a higher current fence at once. An owner waits until the purge's leader asks it, because it may
@@ -200,6 +186,11 @@ public final class PartitionFences implements PurgeFences {
         // one. A purge that is being dealt with already is not noted again.
         if (purgedFence.isNewerThan(state.stored) && purgedFence.isNewerThan(state.quarantining)) {
             missed.merge(partition, purgedFence, PurgeFence::max);
+        }
+        if (purgedFence.isNewerThan(purgedFence(partition))
+                && purgedFence.isAtMost(state.stored)
+                && isRefilling(partition)) {
+            inherited.merge(partition, purgedFence, PurgeFence::max);
         }
         state.reported = PurgeFence.max(state.reported, PurgeFence.max(fence, purgedFence));
         state.reportedPurge = PurgeFence.max(state.reportedPurge, purgedFence);
@@ -231,6 +222,20 @@ public final class PartitionFences implements PurgeFences {
         return taken;
     }
 
+    /**
+     * Returns the purges that this owner has promised and not carried out, of partitions that it rebuilds from owners
+     * that have. Their tombstones will not return, so their fences must become its purged ones.
+     */
+    SortedMap<Integer, PurgeFence> inheritedPurges() {
+        if (!inherited.isEmpty()) {
+            inherited
+                    .entrySet()
+                    .removeIf(each -> each.getValue().isAtMost(purgedFence(each.getKey()))
+                            || !topology.owns(self, each.getKey()));
+        }
+        return inherited;
+    }
+
     /** Raises the current fence, without promising it yet. */
     void adopt(int partition, PurgeFence fence) {
         State state = states[partition];
@@ -253,22 +258,16 @@ public final class PartitionFences implements PurgeFences {
         state.stored = PurgeFence.max(state.stored, fence);
     }
 
-    /** Notes that data below this fence is being quarantined. It may come back until the log entry is durable. */
+    /** Notes that data below this fence is being quarantined. A crash may undo that until it is stored. */
     void quarantining(int partition, PurgeFence fence) {
         states[partition].quarantining = fence;
     }
 
-    /**
-     * Notes that the log entry of {@link #quarantining} is finished.
-     *
-     * @param durable if false, nothing has changed
-     */
-    void quarantineFinished(int partition, PurgeFence fence, boolean durable) {
+    /** Notes that the log entry of {@link #quarantining} is durable. */
+    void quarantineStored(int partition, PurgeFence fence) {
         states[partition].quarantining = PurgeFence.NONE;
-        if (durable) {
-            promiseStarted(partition, fence, /* isInternal= */ false);
-            promiseStored(partition, fence);
-        }
+        promiseStarted(partition, fence, /* isInternal= */ false);
+        promiseStored(partition, fence);
     }
 
     /**

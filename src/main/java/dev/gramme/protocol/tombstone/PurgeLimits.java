@@ -3,30 +3,16 @@ package dev.gramme.protocol.tombstone;
 import dev.gramme.model.version.RetryWindow;
 
 /**
- * When tombstones are purged, and how much a purge may write at once.
- *
- * <p>A node that has missed a purge quarantines the partition in one log entry, which also rewrites the node's own
- * recent versions and drops older hints. {@code keptBytes} limits its size.
+ * When tombstones are purged.
  *
  * @param ageMillis tombstones and expired values must be this old, because a client may still retry an earlier write.
  *     Age alone never allows a purge: all members must agree
  * @param passGapMillis between two passes over the data
  * @param pageGapMillis between two pages of a pass
- * @param keptBytes the most bytes of states that stay when a partition is quarantined, and the most bytes of hints in
- *     the same log entry
  */
-public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, long keptBytes) {
+public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis) {
     /** As long as {@link dev.gramme.model.version.ReplacedWrites} recognises a retry. */
     public static final long DEFAULT_AGE_MILLIS = RetryWindow.DAY_MILLIS;
-
-    /** The highest {@link #keptBytes}, however many bytes the commit log can queue. */
-    public static final long MAX_KEPT_BYTES = 4 << 20;
-
-    /**
-     * The log entry that quarantines a partition has two parts of this size, states and hints. So it takes at most a
-     * third of the log's queue, unless a single state is larger.
-     */
-    private static final int SHARE_OF_QUEUE = 6;
 
     private static final int MIN_STUB_AFTER_MILLIS = 2_000;
     private static final int MAX_STUB_AFTER_MILLIS = 120_000;
@@ -41,26 +27,11 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
 
     /** @throws IllegalArgumentException if a limit is out of range */
     public PurgeLimits {
-        if (ageMillis < 0 || passGapMillis < 1 || pageGapMillis < 1 || keptBytes < 1) {
+        if (ageMillis < 0 || passGapMillis < 1 || pageGapMillis < 1) {
             throw new IllegalArgumentException(
-                    "tombstones must be 0 or more milliseconds old, passes and pages at least 1 millisecond apart,"
-                            + " and records at least 1 byte long; not "
-                            + ageMillis + ", " + passGapMillis + ", " + pageGapMillis + ", " + keptBytes);
+                    "tombstones must be 0 or more milliseconds old, and passes and pages at least 1 millisecond apart; not "
+                            + ageMillis + ", " + passGapMillis + ", " + pageGapMillis);
         }
-    }
-
-    /** Limits with the largest log entries. */
-    public PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis) {
-        this(ageMillis, passGapMillis, pageGapMillis, MAX_KEPT_BYTES);
-    }
-
-    /**
-     * Limits the log entries to what fits into the queue of a busy log. If the log refused such an entry again and
-     * again, outdated data would stay in place.
-     */
-    public PurgeLimits withQueue(long queuedBytes) {
-        return new PurgeLimits(
-                ageMillis, passGapMillis, pageGapMillis, Math.clamp(queuedBytes / SHARE_OF_QUEUE, 1, MAX_KEPT_BYTES));
     }
 
     /**
@@ -87,8 +58,8 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, 
      */
     public PurgeLimits withAge(long millis) {
         if (millis == 0) {
-            return new PurgeLimits(NEVER, passGapMillis, pageGapMillis, keptBytes);
+            return new PurgeLimits(NEVER, passGapMillis, pageGapMillis);
         }
-        return new PurgeLimits(millis, Math.clamp(millis, 1, passGapMillis), pageGapMillis, keptBytes);
+        return new PurgeLimits(millis, Math.clamp(millis, 1, passGapMillis), pageGapMillis);
     }
 }

@@ -127,6 +127,12 @@ final class PurgeParticipant {
         if (!mayAsk || partition >= settled.partitions() || !settled.owns(self, partition)) {
             return ReplicaStatus.NOT_OWNER;
         }
+        // A joining node promises the first fence that it is told. If that stemmed from a restored disk, the two nodes
+        // would acknowledge writes together, and later both quarantine them. So check with another owner first.
+        boolean mayBeOutdated = fences.awaitsOwners(partition) || fences.hasMissedPurge(partition);
+        if (mayBeOutdated && !settled.members().containsKey(from)) {
+            return ReplicaStatus.NOT_OWNER;
+        }
         // An incomplete replica confirms nothing, so that there is no purge while it is being rebuilt. It still tells
         // its fences, or a ring change would have to wait for the rebuild.
         return purgeStore.isIncomplete(partition) && !asksForFence ? ReplicaStatus.INCOMPLETE : ReplicaStatus.OK;
@@ -262,14 +268,12 @@ final class PurgeParticipant {
                 && participantHashes.getOrDefault(partition, 0L) != PurgeRoundNodes.hash(view);
     }
 
-    /** Notes that a log entry is durable or has failed, and replies to the leader that waits for it. */
-    void writeEnded(FenceJournal.PendingWrite write, boolean durable, EventContext event) {
-        journal.writeEnded(write, durable, event);
-        if (durable && write.requester() != null) {
-            sender.send(
-                    write.requester(),
-                    new PurgeReply.Done(
-                            write.id(), ReplicaStatus.OK, write.fence(), write.kind() == FenceJournal.Kind.PURGE));
+    /** Notes that a log entry is durable, and replies to the leader that waits for it. */
+    void persisted(FenceJournal.PendingWrite write) {
+        journal.persisted(write);
+        if (write.waiter() instanceof FenceJournal.Waiter(NodeId leader, long requestId)) {
+            boolean isPurge = write.kind() == FenceJournal.Kind.PURGE;
+            sender.send(leader, new PurgeReply.Done(requestId, ReplicaStatus.OK, write.fence(), isPurge));
         }
     }
 }

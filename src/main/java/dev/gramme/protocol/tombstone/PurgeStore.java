@@ -61,6 +61,9 @@ public interface PurgeStore {
     /** Whether this node's replica of the partition is incomplete or damaged. */
     boolean isIncomplete(int partition);
 
+    /** Whether this node has certainly lost data of the partition, and has yet to fetch it from the other owners. */
+    boolean isRebuildingDamage(int partition);
+
     /** Whether the disk accepts purges and promises now, as a full one usually does. */
     boolean isWritable();
 
@@ -105,36 +108,10 @@ public interface PurgeStore {
     boolean prepareQuarantine(int partition);
 
     /**
-     * Whether the current event has written something that the store does not show yet. A promise would then overlook a
-     * new hint, and a quarantine would miss a version that it must keep, so both wait for a later event.
+     * Whether the current event has written something that the store does not show yet. A promise or a quarantine
+     * would then overlook a new hint, so both wait for a later event.
      */
     boolean hasUnappliedWrites();
-
-    /**
-     * Takes the next step in the search for {@link #ownVersionsToKeep}, which reads the disk on another thread. Call it
-     * with each tick until it returns true, and that method in the same event. Meanwhile the partition is incomplete.
-     */
-    boolean findOwnVersions(int partition, EventContext event);
-
-    /** Whether {@link #findOwnVersions} has begun with this partition. The others wait for it. */
-    boolean isFindingOwnVersions(int partition);
-
-    /**
-     * Returns what stays when the partition is quarantined: for each key the versions that this node created in this
-     * boot, as if it had never seen others. The caller writes them after the {@link Mutation.QuarantinePartition}, in
-     * the same log entry.
-     *
-     * @return as much as fits into one log entry, the rest is quarantined too; null if the partition's store can't be
-     *     read now
-     */
-    @Nullable
-    List<Mutation> ownVersionsToKeep(int partition);
-
-    /**
-     * Notes that the log has refused the quarantine, so that the outdated data is visible again. Comparisons with other
-     * owners since then did not see that data, and must not make the partition complete.
-     */
-    void quarantineFailed(int partition);
 
     /**
      * Forgets the fences under which this node took its hints, because it is becoming a member. It then knows only that
@@ -148,7 +125,6 @@ public interface PurgeStore {
      * dropped. The node creates no more versions under an actor whose versions were in dropped hints.
      *
      * @param fence hints stay if they were taken in this boot under this fence or a higher one
-     * @param keepOwnVersions whether versions that this node created in this boot stay in the other hints
      */
-    HintDrops hintDrops(int partition, PurgeFence fence, boolean keepOwnVersions);
+    HintDrops hintDrops(int partition, PurgeFence fence);
 }

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.background.BackgroundBudget;
@@ -14,6 +15,7 @@ import dev.gramme.protocol.message.PurgeRequest;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link PurgePass} finds old tombstones, and {@link PurgeRounds} leads the rounds that purge them.
  *   <li>{@link PurgeParticipant} answers the leaders of rounds, this node included.
  *   <li>{@link FenceDiscovery} asks other owners for their fences.
- *   <li>{@link FenceJournal} writes to the disk, and quarantines data that may be outdated.
+ *   <li>{@link MissedPurges} has data quarantined that may be outdated.
+ *   <li>{@link FenceJournal} writes to the disk.
  * </ul>
  *
  * <p>Not thread-safe.
@@ -32,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class TombstonePurge {
     private final NodeId self;
     private final FenceJournal journal;
+    private final MissedPurges missedPurges;
     private final PurgeParticipant participant;
     private final PurgeLimits limits;
     private final PurgeStore purgeStore;
@@ -63,7 +67,8 @@ public final class TombstonePurge {
             Topology first) {
         this.self = self;
         this.fences = fences;
-        this.journal = new FenceJournal(self, purgeStore, fences, this::writeEnded);
+        this.journal = new FenceJournal(self, purgeStore, fences, this::persisted);
+        this.missedPurges = new MissedPurges(purgeStore, fences, journal);
         this.participant = new PurgeParticipant(self, purgeStore, fences, journal, limits, this::reply);
         this.limits = limits;
         this.purgeStore = purgeStore;
@@ -85,9 +90,9 @@ public final class TombstonePurge {
         return pass.pace();
     }
 
-    /** Whether there is much to purge or a quarantine to prepare, so that this loop needs frequent ticks. */
+    /** Whether there is much to purge, so that this loop needs frequent ticks. */
     public boolean isBusy() {
-        return (pass.isFindingKeys() && rounds.hasRoom()) || journal.isSearching();
+        return pass.isFindingKeys() && rounds.hasRoom();
     }
 
     /**
@@ -164,7 +169,7 @@ public final class TombstonePurge {
 
     public void tick(EventContext event) {
         run(event, () -> {
-            journal.tick(event);
+            missedPurges.tick(event);
             discovery.tick(event);
             participant.tick(bootId, event);
             if (!limits.isOff()) {
@@ -203,16 +208,19 @@ public final class TombstonePurge {
         discovery.askNow();
     }
 
-    private void writeEnded(FenceJournal.PendingWrite write, boolean durable, EventContext event) {
-        run(event, () -> participant.writeEnded(write, durable, event));
+    private void persisted(FenceJournal.PendingWrite write, EventContext event) {
+        run(event, () -> participant.persisted(write));
     }
 
     /** Call this at the end of each event, in which another node may have mentioned a purge unknown to this one. */
     public void eventEnded(EventContext event) {
         // The first event runs in any case, so that the parts learn the topology and begin to ask for fences.
         if (topology == null || fences.hasMissedPurges()) {
-            run(event, () -> journal.quarantineOutdatedData(event));
+            run(event, () -> missedPurges.settle(event));
         }
-        discovery.eventEnded(event);
+        SortedMap<Integer, PurgeFence> inherited = fences.inheritedPurges();
+        if (!inherited.isEmpty()) {
+            inherited.forEach((partition, fence) -> journal.raisePurgedFence(partition, fence, event.out()));
+        }
     }
 }

@@ -60,73 +60,6 @@ class VersionSetTest {
     }
 
     @Test
-    void a_restricted_state_does_not_claim_that_the_removed_siblings_were_replaced() {
-        VersionSet old = first.put(first.context(), version(A, 3))
-                .merge(VersionSet.EMPTY.put(CausalContext.EMPTY, version(C, 1)));
-        VersionSet state = old.put(CausalContext.EMPTY, version(B, 1));
-
-        VersionSet restricted = state.restrictedTo(dot -> dot.actor() == B);
-
-        assertEquals(List.of(new Dot(B, 1)), dots(restricted));
-        assertEquals(List.of(new Dot(B, 1)), dots(restricted.merge(first)), "replaced versions stay replaced");
-        assertEquals(
-                dots(state), dots(restricted.merge(old)), "removed siblings come back from a replica that holds them");
-        assertTrue(old.restrictedTo(dot -> dot.actor() == B).isEmpty());
-        assertEquals(state, state.restrictedTo(dot -> true));
-    }
-
-    @Test
-    void a_version_behind_a_removed_sibling_of_its_actor_stays_replaced() {
-        VersionSet old = first.put(CausalContext.EMPTY, version(A, 4))
-                .put(CausalContext.EMPTY, version(A, 6))
-                .put(CausalContext.EMPTY, version(A, 9));
-        VersionSet state = old.put(CausalContext.EMPTY.withDots(List.of(new Dot(A, 4), new Dot(A, 9))), version(B, 1));
-
-        VersionSet restricted = state.restrictedTo(dot -> dot.actor() == B);
-
-        assertEquals(List.of(new Dot(A, 1), new Dot(A, 6), new Dot(B, 1)), dots(restricted.merge(old)));
-    }
-
-    @Test
-    void a_version_does_not_stay_replaced_by_a_sibling_that_is_removed_with_an_earlier_one() {
-        VersionSet old = first.put(CausalContext.EMPTY, version(A, 4));
-        VersionSet state = old.put(CausalContext.EMPTY.withDot(new Dot(A, 4)), version(A, 6))
-                .put(CausalContext.EMPTY, version(B, 1));
-
-        VersionSet restricted = state.restrictedTo(dot -> !dot.equals(new Dot(A, 1)));
-
-        assertEquals(List.of(new Dot(A, 1), new Dot(A, 4), new Dot(B, 1)), dots(restricted.merge(old)));
-    }
-
-    @Test
-    void later_siblings_of_the_actor_of_a_removed_one_are_removed_too() {
-        VersionSet state = first.put(CausalContext.EMPTY, version(A, 4));
-
-        assertTrue(state.restrictedTo(dot -> dot.counter() >= 4).isEmpty());
-        assertEquals(
-                first.siblings(), state.restrictedTo(dot -> dot.counter() < 4).siblings());
-    }
-
-    @Test
-    void replaced_writes_of_actors_that_are_no_longer_covered_are_forgotten() {
-        Content content = Content.value(Bytes.utf8("v"), "").withIdempotencyKey(Bytes.utf8("key"));
-        VersionSet both = first.put(CausalContext.EMPTY, new Version(new Dot(A, 2), 2, content));
-        VersionSet replaced = both.put(CausalContext.EMPTY.withDot(new Dot(A, 2)), version(B, 1));
-        assertEquals(1, replaced.replaced().size());
-        assertTrue(replaced.restrictedTo(dot -> dot.actor() == B).replaced().isEmpty());
-    }
-
-    @Test
-    void a_replaced_write_behind_a_removed_sibling_of_its_actor_is_forgotten() {
-        Content content = Content.value(Bytes.utf8("v"), "").withIdempotencyKey(Bytes.utf8("key"));
-        VersionSet state = first.put(first.context(), version(A, 5))
-                .put(CausalContext.EMPTY, new Version(new Dot(A, 7), 7, content))
-                .put(CausalContext.EMPTY.withDot(new Dot(A, 7)), version(B, 1));
-        assertEquals(1, state.replaced().size());
-        assertTrue(state.restrictedTo(dot -> dot.actor() == B).replaced().isEmpty());
-    }
-
-    @Test
     void a_known_dot_is_refused() {
         assertThrows(IllegalStateException.class, () -> first.put(CausalContext.EMPTY, version(A, 1)));
         assertThrows(IllegalStateException.class, () -> first.put(CausalContext.of(new Dot(B, 7)), version(B, 7)));
@@ -261,13 +194,6 @@ class VersionSetTest {
         assertThat(state.latestValue())
                 .extracting(value -> value.content().value().text())
                 .isEqualTo("v2");
-    }
-
-    @Test
-    void a_value_of_a_strong_key_does_not_outlive_a_quarantine_as_a_plain_write() {
-        VersionSet strong = Register.proposed(new Ballot(1, 1, 1), version(A, 1), Bytes.EMPTY, null, Bytes.EMPTY);
-
-        assertThat(strong.restrictedTo(dot -> true).isEmpty()).isTrue();
     }
 
     @ParameterizedTest

@@ -157,7 +157,7 @@ class ExpiringValuesTest {
 
     @Test
     void a_time_to_live_counts_from_the_latest_time_that_may_be_right() {
-        VersionMinter minter = new VersionMinter(new MemoryDisk(1), new HybridLogicalClock(), new CurrentBootDots());
+        VersionMinter minter = new VersionMinter(new MemoryDisk(1), new HybridLogicalClock());
         PutCommand put = new PutCommand(
                 Key.of("b", "k"),
                 CausalContext.EMPTY,

@@ -14,7 +14,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.PurgeFence;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
@@ -50,58 +49,24 @@ class MissedPurgeTest {
     }
 
     @Test
-    void versions_that_the_node_wrote_in_this_boot_stay() {
-        store.holds = true;
-        Mutation minted = new Mutation.SetState(P, KEY, VersionSet.EMPTY);
-        store.minted = List.of(minted);
-        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
-
-        owner.hearsOfPurge(PurgeFence.of(7));
-
-        List<Mutation> logEntry = store.logEntries.getFirst();
-        assertEquals(minted, logEntry.getLast());
-        assertEquals(new Mutation.QuarantinePartition(P, PurgeFence.of(7)), logEntry.get(logEntry.size() - 2));
-    }
-
-    @Test
-    void a_partition_is_quarantined_only_when_all_of_it_can_be_read() {
+    void a_quarantine_waits_until_the_store_shows_the_last_writes() {
         store.holds = true;
         store.hasJustWritten = true;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
         owner.hearsOfPurge(PurgeFence.of(7));
-        store.hasJustWritten = false;
-        store.minted = null;
-        owner.retry();
         assertEquals(0, store.logEntries.size());
         assertEquals(0, store.timesMarkedIncomplete);
 
-        store.minted = List.of();
+        store.hasJustWritten = false;
         owner.retry();
 
         assertEquals(1, store.logEntries.size());
     }
 
     @Test
-    void a_quarantine_waits_for_the_search_of_own_versions() {
+    void a_partition_that_cannot_be_marked_does_not_delay_others() {
         store.holds = true;
-        store.searched = 1;
-        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(2, A, B, C)));
-        owner.fences.observe(0, PurgeFence.NONE, PurgeFence.of(7));
-        owner.fences.observe(1, PurgeFence.NONE, PurgeFence.of(8));
-
-        owner.retry();
-        assertEquals(List.of(), store.logEntries);
-        assertTrue(owner.purge.isBusy());
-
-        store.searched = -1;
-        owner.retry();
-        assertEquals(1, store.logEntries.size());
-    }
-
-    @Test
-    void an_unreadable_partition_does_not_delay_others() {
-        store.holds = true;
-        store.unreadable = 0;
+        store.unmarkable = 0;
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(2, A, B, C)));
         owner.fences.observe(0, PurgeFence.NONE, PurgeFence.of(7));
 

@@ -33,6 +33,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     boolean holds;
     boolean keepsHints;
     boolean isIncomplete;
+    boolean isRebuildingDamage;
     /** Whether the node believes that its hints are newer than any purge. */
     boolean takesHintsForFresh;
 
@@ -44,19 +45,13 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     PurgeFence promised = PurgeFence.NONE;
     /** How many log entries of hints come before the one that sets a partition aside. */
     int logEntriesOfHints;
-    /** The partition whose store can't be read; -1 for none. */
-    int unreadable = -1;
-    /** The partition whose search for own versions has not ended; -1 for none. */
-    int searched = -1;
-
-    @Nullable
-    List<Mutation> minted = List.of();
+    /** The partition that can't be marked incomplete; -1 for none. */
+    int unmarkable = -1;
 
     @Nullable
     Page page;
 
     int timesMarkedIncomplete;
-    int failedQuarantines;
     int hintScans;
     int pagesRead;
     /** The fence from which on hints stayed at the last scan. */
@@ -136,7 +131,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     @Override
     public boolean prepareQuarantine(int partition) {
         timesMarkedIncomplete++;
-        return canMarkIncomplete;
+        return canMarkIncomplete && partition != unmarkable;
     }
 
     @Override
@@ -145,23 +140,8 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
-    public boolean findOwnVersions(int partition, EventContext event) {
-        return searched < 0;
-    }
-
-    @Override
-    public boolean isFindingOwnVersions(int partition) {
-        return partition == searched;
-    }
-
-    @Override
-    public @Nullable List<Mutation> ownVersionsToKeep(int partition) {
-        return partition == unreadable ? null : minted;
-    }
-
-    @Override
-    public void quarantineFailed(int partition) {
-        failedQuarantines++;
+    public boolean isRebuildingDamage(int partition) {
+        return isRebuildingDamage;
     }
 
     @Override
@@ -170,7 +150,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
-    public HintDrops hintDrops(int partition, PurgeFence fence, boolean keepOwnVersions) {
+    public HintDrops hintDrops(int partition, PurgeFence fence) {
         hintsStayFrom = fence;
         hintScans++;
         if (takesHintsForFresh) {

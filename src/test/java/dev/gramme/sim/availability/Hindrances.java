@@ -192,7 +192,11 @@ final class Hindrances {
         ClusterView view = node.process().view();
         addIf(!view.takesRequests(id) || !view.serves(asked.node()), node, Excuse.NOT_IN_RING);
         addIf(hasForgottenPurge(node) || wasNotToldOfPurge(node, view.topology()), node, Excuse.NODE_RETURNING);
-        addIf(!request.isPut() && awaitsPurgeWitness(node, view.topology()), node, Excuse.NODE_RETURNING);
+        addIf(
+                (!request.isPut() || isOnlyCoordinator(node, view.topology()))
+                        && awaitsPurgeWitness(node, view.topology()),
+                node,
+                Excuse.NODE_RETURNING);
         if (request.isStrict() && (request.isPut() || isAsked(node))) {
             boolean isCurrent = request.isLocal() ? view.isCurrentInSite() : view.isCurrent();
             addIf(!isCurrent && !recoveries.mustBeConfirmed(id), node, Excuse.NODE_RETURNING);
@@ -225,7 +229,18 @@ final class Hindrances {
                         other -> other.disk().visible().promisedFence(partition).isNewerThan(known));
     }
 
-    /** Gets ignore an owner's answers until it has settled a missed purge. For that, a majority may be too few. */
+    /** Whether the put is strict, and no other owner is within reach to coordinate it. */
+    private boolean isOnlyCoordinator(SimNode node, Topology topology) {
+        return request.isStrict()
+                && topology.remainingOwners(request.partition(), node.id()).stream()
+                        .noneMatch(other -> cluster.node(other).isWorking()
+                                && cluster.network().isConnected(asked.node(), other));
+    }
+
+    /**
+     * Until an owner has settled a missed purge, gets ignore its answers, and it coordinates no put. To settle it, a
+     * majority may be too few.
+     */
     private boolean awaitsPurgeWitness(SimNode node, Topology topology) {
         NodeId id = node.id();
         int partition = request.partition();

@@ -8,7 +8,6 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
-import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Mutation;
@@ -21,12 +20,9 @@ import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Holdings;
-import dev.gramme.sim.history.Losses;
-import dev.gramme.sim.history.VersionLedger.KnownVersion;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -206,30 +202,12 @@ public final class RingChangesFollowRules extends LiveChecker {
         boolean isOutdated = missedPurge.test(drop.partition())
                 || mutations.stream()
                         .anyMatch(m -> m instanceof Mutation.PromiseFence && m.partition() == drop.partition());
-        return isOutdated
-                && (knows(drop.owner(), drop.key(), stateOf(self, hint)) || !judges(excuseForDropping(self, hint)));
+        return isOutdated && (knows(drop.owner(), drop.key(), stateOf(self, hint)) || !judges(excuseForDropping(self)));
     }
 
-    /**
-     * After the loss of its disk, a node can't tell an outdated hint from old data, except for the versions that it has
-     * minted since it started ({@code tombstones.md}). Those must stay in the hint, or in the replica to which the hint
-     * points. A node that was removed by force keeps nothing when it joins again.
-     */
-    private @Nullable Excuse excuseForDropping(SimNode self, Hints.Hint hint) {
-        Losses losses = cluster.history().losses();
-        CausalContext delivered = knownBy(hint.owner(), hint.key());
-        boolean losesNewVersion = hint.state().siblings().stream()
-                .map(Version::dot)
-                .anyMatch(dot -> !delivered.covers(dot) && isMintedSinceStart(self, dot));
-        return losses.removed().contains(self.id()) || (losses.hasLostData(self.id()) && !losesNewVersion)
-                ? Excuse.COPIES_LOST
-                : null;
-    }
-
-    private boolean isMintedSinceStart(SimNode self, Dot dot) {
-        return cluster.history().ledger().find(dot) instanceof KnownVersion version
-                && version.node().equals(self.id())
-                && version.atNanos() >= Objects.requireNonNull(self.process()).startedNanos();
+    /** A node that has lost data or was removed by force can't tell its recent hints from outdated ones. */
+    private @Nullable Excuse excuseForDropping(SimNode self) {
+        return cluster.history().losses().hasLostData(self.id()) ? Excuse.COPIES_LOST : null;
     }
 
     private static List<NodeId> newOwnersAfter(Topology topology, Mutation.DropHint drop) {

@@ -7,7 +7,6 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.controlplane.ControlEffect;
 import dev.gramme.protocol.controlplane.ControlEvent;
@@ -25,7 +24,6 @@ import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.sim.history.Holdings;
 import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.history.Removals;
-import dev.gramme.sim.history.VersionLedger.KnownVersion;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.stream.IntStream;
@@ -338,8 +336,7 @@ final class EffectRunner {
     }
 
     /**
-     * A node that has missed a purge drops its hints of the partition, even if it has no replica to quarantine. Only
-     * the versions that it has minted since it started must stay.
+     * A node that has missed a purge drops its hints of the partition, even if it has no replica to quarantine.
      */
     private void recordDiscardedHints(List<Mutation> logEntry) {
         Losses losses = cluster.history().losses();
@@ -351,13 +348,9 @@ final class EffectRunner {
                 .filter(mutation -> missedPurge(mutation.partition()))
                 .toList();
         if (!afterMissedPurge.isEmpty()
-                && node.disk().visible().hintsDiscardedBy(afterMissedPurge, this::isDelivered, this::isMintedSinceStart)
+                && node.disk().visible().hintsDiscardedBy(afterMissedPurge, this::isDelivered)
                         instanceof Holdings discarded) {
-            losses.recordDiscarded(
-                    node.id(),
-                    discarded,
-                    process.startedNanos(),
-                    cluster.timeline().nowNanos());
+            losses.recordDiscarded(node.id(), discarded, cluster.timeline().nowNanos());
         }
     }
 
@@ -385,12 +378,6 @@ final class EffectRunner {
         }
     }
 
-    private boolean isMintedSinceStart(Dot dot) {
-        return cluster.history().ledger().find(dot) instanceof KnownVersion version
-                && version.node().equals(node.id())
-                && version.atNanos() >= process.startedNanos();
-    }
-
     private void persist(int loop, DataEffect.Persist persist) {
         for (Mutation mutation : persist.mutations()) {
             cluster.acknowledgements().written(mutation);
@@ -400,7 +387,7 @@ final class EffectRunner {
                         .recordMissedPurge(
                                 node.id(),
                                 key -> cluster.partitionOf(key) == promise.partition(),
-                                process.startedNanos());
+                                cluster.timeline().nowNanos());
             }
         }
         cluster.ringChangeRules()
@@ -410,11 +397,7 @@ final class EffectRunner {
                 Holdings held = node.disk().holdings(partition -> partition == mutation.partition());
                 cluster.history()
                         .losses()
-                        .recordQuarantine(
-                                node.id(),
-                                held,
-                                process.startedNanos(),
-                                cluster.timeline().nowNanos());
+                        .recordQuarantine(node.id(), held, cluster.timeline().nowNanos());
             }
         }
         recordDiscardedHints(persist.mutations());

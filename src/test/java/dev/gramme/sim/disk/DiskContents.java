@@ -3,7 +3,6 @@ package dev.gramme.sim.disk;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -317,11 +316,8 @@ public final class DiskContents {
     /**
      * Returns the writes that would leave this disk with the undelivered hints which a log entry drops or shrinks. Null
      * if there are none.
-     *
-     * @param mustKeep selects versions to leave out, so that their loss is never excused
      */
-    public @Nullable Holdings hintsDiscardedBy(
-            List<Mutation> logEntry, Predicate<Hint> isDelivered, Predicate<Dot> mustKeep) {
+    public @Nullable Holdings hintsDiscardedBy(List<Mutation> logEntry, Predicate<Hint> isDelivered) {
         DiskContents after = copy();
         logEntry.forEach(after::apply);
         Map<Key, CausalContext> discarded = new HashMap<>();
@@ -329,11 +325,7 @@ public final class DiskContents {
         hints.forEach((key, byOwner) -> {
             CausalContext left = after.mergedState(key).context();
             for (Hint hint : byOwner.values()) {
-                List<Dot> spared = hint.state().siblings().stream()
-                        .map(Version::dot)
-                        .filter(mustKeep)
-                        .toList();
-                CausalContext held = hint.state().context().withoutDots(spared);
+                CausalContext held = hint.state().context();
                 if (!left.covers(held) && !isDelivered.test(hint)) {
                     discarded.merge(key, held, CausalContext::join);
                     kept.put(key, left);

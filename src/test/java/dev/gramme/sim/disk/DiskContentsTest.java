@@ -23,14 +23,13 @@ class DiskContentsTest {
     private static final Mutation DROP = new Mutation.DropHint(0, KEY, OWNER);
 
     @Test
-    void a_dropped_hint_discards_its_versions_except_those_that_the_node_must_keep() {
-        assertThat(discardedBy(false, DROP)).containsExactly(BEFORE_RESTART);
+    void a_dropped_hint_discards_its_versions() {
+        assertThat(discardedBy(false, DROP)).containsExactly(BEFORE_RESTART, SINCE_RESTART);
     }
 
     @Test
     void a_shrunk_hint_discards_only_the_versions_that_it_loses() {
         assertThat(discardedBy(false, hint(OWNER, SINCE_RESTART))).containsExactly(BEFORE_RESTART);
-        assertThat(discardedBy(false, hint(OWNER, BEFORE_RESTART))).isEmpty();
     }
 
     @Test
@@ -43,7 +42,7 @@ class DiskContentsTest {
     private static List<Dot> discardedBy(boolean isDelivered, Mutation... logEntry) {
         DiskContents disk = new DiskContents();
         disk.apply(hint(OWNER, BEFORE_RESTART, SINCE_RESTART));
-        Holdings discarded = disk.hintsDiscardedBy(List.of(logEntry), hint -> isDelivered, SINCE_RESTART::equals);
+        Holdings discarded = disk.hintsDiscardedBy(List.of(logEntry), hint -> isDelivered);
         return Stream.of(BEFORE_RESTART, SINCE_RESTART)
                 .filter(dot ->
                         discarded != null && Holdings.withVersion(KEY, dot).test(discarded))

@@ -56,7 +56,6 @@ public final class Losses {
     }
 
     /**
-     * @param keepsOwnNanos the versions that the node itself has minted since this time are not lost
      * @param ofOwners the copies that all owners had at that moment
      * @param expired the hints whose writes had too few copies at that moment, one of them on this disk
      */
@@ -64,14 +63,13 @@ public final class Losses {
             NodeId node,
             Kind kind,
             long atNanos,
-            long keepsOwnNanos,
             Holdings held,
             SortedMap<NodeId, Holdings> ofOwners,
             List<ExpiredHint> expired) {}
 
     private record LostVotes(Holdings keys, long atNanos) {}
 
-    private record MissedPurge(NodeId node, Predicate<Key> keys, long startedNanos) {}
+    private record MissedPurge(NodeId node, Predicate<Key> keys, long atNanos) {}
 
     private record Discarded(Holdings held, long atNanos) {}
 
@@ -121,13 +119,13 @@ public final class Losses {
         return disks == null ? Holdings.UNKNOWN : disks.heldBy(node);
     }
 
-    private void add(NodeId node, Kind kind, long nowNanos, long keepsOwnNanos, Holdings held) {
+    private void add(NodeId node, Kind kind, long nowNanos, Holdings held) {
         SortedMap<NodeId, Holdings> ofOwners =
                 disks == null || kind == Kind.UNSYNCED_WRITES ? new TreeMap<>() : disks.ofOwners();
         List<ExpiredHint> expired = expiredHints.stream()
                 .filter(hint -> kind != Kind.UNSYNCED_WRITES && hint.dependsOn(held, ofOwners.values()))
                 .toList();
-        losses.add(new Loss(node, kind, nowNanos, keepsOwnNanos, held, ofOwners, expired));
+        losses.add(new Loss(node, kind, nowNanos, held, ofOwners, expired));
     }
 
     /** Records a loss that may affect all that the node's disk holds now. So call it before the data is gone. */
@@ -136,7 +134,7 @@ public final class Losses {
     }
 
     public void record(NodeId node, Kind kind, long nowNanos, Holdings held) {
-        add(node, kind, nowNanos, Long.MAX_VALUE, held);
+        add(node, kind, nowNanos, held);
         if ((replicas == 1 && anyDiskLost()) || 2 * nodesWith(Kind.REMOVED, 0, nowNanos) > replicas) {
             recordLostVotes(Holdings.UNKNOWN, nowNanos);
         }
@@ -196,15 +194,15 @@ public final class Losses {
 
     private List<NodeId> discarding(Key key, long writtenNanos) {
         return missedPurges.stream()
-                .filter(missed -> writtenNanos < missed.startedNanos && missed.keys.test(key))
+                .filter(missed -> writtenNanos < missed.atNanos && missed.keys.test(key))
                 .map(MissedPurge::node)
                 .distinct()
                 .toList();
     }
 
-    /** Records that a removed node has missed a purge, and discards what it had of these keys when it started. */
-    public void recordMissedPurge(NodeId node, Predicate<Key> keys, long startedNanos) {
-        missedPurges.add(new MissedPurge(node, keys, startedNanos));
+    /** Records that a removed node has missed a purge, and discards what it has of these keys. */
+    public void recordMissedPurge(NodeId node, Predicate<Key> keys, long nowNanos) {
+        missedPurges.add(new MissedPurge(node, keys, nowNanos));
     }
 
     /** Returns why a quorum that overlaps with that of such a write may miss it at {@code readNanos}; else null. */
@@ -325,29 +323,20 @@ public final class Losses {
      * Records that a node quarantines a partition. If it has missed a purge because its disk was lost, that loss
      * extends to the copies which it has received since.
      */
-    public void recordQuarantine(NodeId node, Holdings held, long startedNanos, long nowNanos) {
+    public void recordQuarantine(NodeId node, Holdings held, long nowNanos) {
         if (rollbacks.nodesSince(0) > 1) {
             recordLostVotes(held, nowNanos);
         }
-        recordDiscarded(node, held, startedNanos, nowNanos);
+        recordDiscarded(node, held, nowNanos);
     }
 
     /** The same for data without votes, such as the hints that a node drops after a missed purge. */
-    public void recordDiscarded(NodeId node, Holdings held, long startedNanos, long nowNanos) {
+    public void recordDiscarded(NodeId node, Holdings held, long nowNanos) {
         losses.reversed().stream()
                 .filter(event ->
                         event.node.equals(node) && (event.kind == Kind.SILENT || event.kind == Kind.WIPED_DISK))
                 .findFirst()
-                .ifPresent(event -> add(node, event.kind, nowNanos, startedNanos, held));
-    }
-
-    /** Whether the only losses since a version was minted are quarantines at its own node, which must keep it. */
-    public boolean spare(Key key, NodeId minter, long mintedNanos) {
-        return !discarding(key, mintedNanos).contains(minter)
-                && losses.stream()
-                        .filter(loss -> loss.atNanos >= mintedNanos
-                                && (loss.kind != Kind.UNSYNCED_WRITES || maxUnsyncedNanos > 0))
-                        .allMatch(loss -> loss.node.equals(minter) && loss.keepsOwnNanos <= mintedNanos);
+                .ifPresent(event -> add(node, event.kind, nowNanos, held));
     }
 
     private int crashesBeforeSync(long invokedNanos, long answeredNanos) {

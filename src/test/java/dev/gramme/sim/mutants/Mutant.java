@@ -178,10 +178,6 @@ enum Mutant {
             "tombstone purges despite restored disk images",
             DeletedValuesStayDeleted.class,
             PurgeMutants.TrustsStalePartitions::new),
-    DISCARDS_NEWER_WRITES(
-            "tombstone purges despite restored disk images",
-            AcknowledgedWritesSurvive.class,
-            PurgeMutants.DiscardsNewerWrites::new),
     RESTORES_OUTDATED_BACKUPS(
             "a backup restored after tombstone purges",
             DeletedValuesStayDeleted.class,

@@ -79,7 +79,6 @@ class MutantsTest {
             Map.entry(Mutant.KEEPS_ACTORS_AFTER_CRASH, 2L),
             Map.entry(Mutant.DATES_FORWARDED_PUTS_ANEW, 41L),
             Map.entry(Mutant.TRUSTS_STALE_PARTITIONS, 5L),
-            Map.entry(Mutant.DISCARDS_NEWER_WRITES, 9L),
             Map.entry(Mutant.TRUSTS_THE_FIRST_OWNER, 22L),
             Map.entry(Mutant.LOWERS_N_WITHOUT_MERGING, 7L),
             Map.entry(Mutant.USES_THE_OLD_W, 7L),

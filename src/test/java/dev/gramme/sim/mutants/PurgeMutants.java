@@ -87,24 +87,6 @@ final class PurgeMutants {
         }
     }
 
-    /** A node that learns of a missed purge also discards the writes that it has minted since. */
-    static final class DiscardsNewerWrites implements Tampering {
-        @Override
-        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
-            return effects.stream().map(DiscardsNewerWrites::changed).toList();
-        }
-
-        private static Effect changed(Effect effect) {
-            return effect instanceof DataEffect.Persist persist && quarantines(persist)
-                    ? new DataEffect.Persist(
-                            persist.writeId(),
-                            persist.mutations().stream()
-                                    .filter(mutation -> !(mutation instanceof Mutation.SetState))
-                                    .toList())
-                    : effect;
-        }
-    }
-
     /** A node that learns of a missed purge keeps its old states. */
     static final class TrustsStalePartitions implements Tampering {
         @Override
@@ -120,7 +102,7 @@ final class PurgeMutants {
             for (Mutation mutation : persist.mutations()) {
                 if (mutation instanceof Mutation.QuarantinePartition quarantine) {
                     mutations.add(new Mutation.Purge(quarantine.partition(), quarantine.purgedFence(), List.of()));
-                } else if (!(mutation instanceof Mutation.SetState)) {
+                } else {
                     mutations.add(mutation);
                 }
             }

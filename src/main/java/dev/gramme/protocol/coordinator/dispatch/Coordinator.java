@@ -34,7 +34,6 @@ import dev.gramme.protocol.coordinator.get.GetOperation;
 import dev.gramme.protocol.coordinator.list.DotsOperation;
 import dev.gramme.protocol.coordinator.list.Pages;
 import dev.gramme.protocol.coordinator.list.SurveyOperation;
-import dev.gramme.protocol.coordinator.put.ForwardPauses;
 import dev.gramme.protocol.coordinator.put.ForwardedCommand;
 import dev.gramme.protocol.coordinator.put.ForwardedPutFilter;
 import dev.gramme.protocol.coordinator.put.Offers;
@@ -201,9 +200,7 @@ public final class Coordinator {
             return;
         }
         List<NodeId> candidates = ReplicaSelector.coordinators(request, event, context);
-        boolean isBestHere = !candidates.isEmpty()
-                && candidates.getFirst().equals(context.self())
-                && !ForwardPauses.needsFences(request, event.cluster());
+        boolean isBestHere = !candidates.isEmpty() && candidates.getFirst().equals(context.self());
         if (candidates.isEmpty()) {
             refusal = request.isStrong()
                     ? context.proposer().noMajority(request.partition(), event)
@@ -211,7 +208,7 @@ public final class Coordinator {
         } else if (isBestHere) {
             refusal = begin(request, event, context);
         } else {
-            // Not a real refusal: it leads to forwarding or waiting below, and the client gets it only if that yields
+            // Not a real refusal: it leads to forwarding below, and the client gets it only if that yields
             // no better answer.
             refusal = ForwardedCommand.UNREACHABLE;
         }
@@ -272,20 +269,19 @@ public final class Coordinator {
             ReplyTarget peer = new ReplyTarget.Peer(from, message.id(), message.offerEndMillis());
             CommandRequest request = CommandRequest.of(peer, message.command(), event);
             if (!Offers.declines(request, event, context)) {
-                coordinateHere(request, event);
+                coordinateHere(from, request, event);
             }
         }
     }
 
-    private void coordinateHere(CommandRequest request, EventContext event) {
+    private void coordinateHere(NodeId from, CommandRequest request, EventContext event) {
         PutOutcome.Failed refusal = Admission.refusal(request, event.cluster());
         // A read of a strong key needs no round of votes if the owners' states agree.
         if (request.isRead() && context.proposer().look(request, event, context)) {
             return;
         }
-        if (refusal == null && ForwardPauses.needsFences(request, event.cluster()) && !operations.isFull()) {
-            ForwardedCommand.start(
-                    request, List.of(context.self()), /* isRefusedHere= */ false, NO_FENCES, event, context);
+        if (refusal == null && ReplicaSelector.leavesToFallback(request, from, event.cluster(), context.self())) {
+            refusal = NO_FENCES;
         } else if (refusal == null) {
             refusal = begin(request, event, context);
         }

@@ -11,7 +11,6 @@ import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -124,15 +123,7 @@ final class ForwardCandidates {
         triesNoMore = true;
     }
 
-    /** Whether a peer has forwarded this plain put. That peer tries the other candidates itself. */
-    boolean isOnlyHere() {
-        return !request.isStrong() && request.replyTarget() instanceof ReplyTarget.Peer;
-    }
-
     boolean mayTry(NodeId candidate, EventContext event) {
-        if (isOnlyHere() && !candidate.equals(context.self())) {
-            return false;
-        }
         // This node's disk is slow, and another owner still has the command. Proposing here would end the wait for that
         // owner, which is likely to finish first.
         if (request.isStrong()

@@ -3,21 +3,18 @@ package dev.gramme.protocol.coordinator.put;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.coordinator.CommandRequest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.core.Backoff;
-import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a {@link ForwardedCommand} pauses because a coordinator may soon be ready, and for how long. A strong
- * command waits for the end of a ring change, and a change of a document for the owners' purge fences. The first pause
- * sets a limit for all of them.
+ * Decides whether a strong {@link ForwardedCommand} pauses until a ring change has ended, and for how long. The first
+ * pause sets a limit for all of them.
  */
-public final class ForwardPauses {
+final class ForwardPauses {
     private static final int FIRST_PAUSE_MILLIS = 5;
     private static final int MAX_PAUSE_MILLIS = 100;
 
@@ -37,29 +34,6 @@ public final class ForwardPauses {
     }
 
     /**
-     * Whether this node should hear from another owner before it coordinates the command. A change of a document
-     * contains the copy that it is built on, which may stem from a disk snapshot and have been purged since.
-     */
-    public static boolean needsFences(CommandRequest request, ClusterState cluster) {
-        return !request.isStrong()
-                && cluster.purgeFences().awaitsOwners(request.partition(), cluster.view())
-                && cluster.policy(request.key()) == ConflictPolicy.MERGE;
-    }
-
-    /**
-     * Asks for the owners' fences if this node needs them, and returns whether the command pauses for them. The wait
-     * takes only an eighth of the remaining time: if those owners are dead, the put has yet to replace them by
-     * fallbacks.
-     */
-    boolean awaitsFences(EventContext event) {
-        if (!needsFences(request, event.cluster())) {
-            return false;
-        }
-        event.cluster().purgeFences().askOwners(request.partition());
-        return mayPause((request.deadlineNanos() - event.nanos()) / 8, event);
-    }
-
-    /**
      * Whether a strong command that finds no proposer pauses, because a candidate or this node may be about to end a
      * ring change. Members end a change one after the other, and each proposes only for the partitions of its own
      * settled ring. So for a moment the old owners may have stopped, while the new ones have not begun or this node
@@ -74,22 +48,20 @@ public final class ForwardPauses {
                 && view.topology().mayHaveMoved(request.partition())
                 && refusal.failure() == Failure.UNAVAILABLE
                 && candidates.silentNodes().noneMatch(view::mayAnswer);
-        return (mayLagHere || candidates.isAnyInOtherRing())
-                && mayPause((request.deadlineNanos() - event.nanos()) / 2, event);
+        return (mayLagHere || candidates.isAnyInOtherRing()) && mayPause(event);
     }
 
-    /** Returns the end of the pause that {@link #awaitsFences} or {@link #awaitsRing} has just asked for. */
+    /** Returns the end of the pause that {@link #awaitsRing} has just asked for. */
     long nextRetryNanos(EventContext event) {
         return Math.min(endNanos, event.nanosIn(Objects.requireNonNull(backoff).nextMillis()));
     }
 
-    /** @param maxNanos limits all pauses together, if this is the first */
-    private boolean mayPause(long maxNanos, EventContext event) {
+    private boolean mayPause(EventContext event) {
         if (backoff == null) {
             backoff = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
             int millis = context.limits().replicaTimeoutMillis()
                     + event.cluster().sites().roundTripMillis();
-            endNanos = Math.min(event.nanosIn(millis), event.nanos() + maxNanos);
+            endNanos = Math.min(event.nanosIn(millis), event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
         }
         return event.nanos() < endNanos;
     }

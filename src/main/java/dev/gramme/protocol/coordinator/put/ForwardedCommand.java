@@ -38,9 +38,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Requests for strong keys, even reads, are forwarded to their proposer in the same way. The records of one batch
  * are separate puts that must all reach the same coordinator.
- *
- * <p>A change of a document also waits here while this node {@linkplain ForwardPauses#needsFences needs the owners'
- * fences}. If a peer has forwarded the change, this node is its only candidate.
  */
 public final class ForwardedCommand extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =
@@ -189,17 +186,14 @@ public final class ForwardedCommand extends Operation {
                 forward(candidate, event);
                 return;
             }
-            if (pauses.awaitsFences(event)) {
-                pause(event);
-                return;
-            }
             if (takeHere(event)) {
                 return;
             }
         }
 
         if (pauses.awaitsRing(refusal, event)) {
-            pause(event);
+            phase = Phase.PAUSED;
+            retryNanos = pauses.nextRetryNanos(event);
         } else if (candidates.silent().isEmpty()) {
             answer(indeterminate == null ? refusal : indeterminate, event);
         } else if (candidates.silentNodes().noneMatch(event.cluster().view()::mayAnswer)) {
@@ -208,18 +202,8 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
-    private void pause(EventContext event) {
-        phase = Phase.PAUSED;
-        retryNanos = pauses.nextRetryNanos(event);
-    }
-
     /** Returns whether this operation has ended, usually because a new one at this node will answer the client. */
     private boolean takeHere(EventContext event) {
-        // A peer's offer may have ended during the wait for the fences.
-        if (candidates.isOnlyHere() && Offers.declines(request, event, context)) {
-            phase = Phase.ENDED;
-            return true;
-        }
         candidates.triedHere();
         PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
         if (refused != null) {
@@ -261,7 +245,6 @@ public final class ForwardedCommand extends Operation {
         ForwardAttempt first = candidates.silent().getFirst();
         NodeId second = ReplicaSelector.coordinators(request, event, context).stream()
                 .filter(node -> candidates.mayTry(node, event) && candidates.isHealthyOwner(node, event))
-                .filter(node -> !node.equals(context.self()) || !ForwardPauses.needsFences(request, event.cluster()))
                 .findFirst()
                 .orElse(null);
         // If there is no hedge now, look again soon: an owner or the budget may have become available.

@@ -50,13 +50,6 @@ class ForwardedBatchesTest {
     }
 
     @Test
-    void documents_wait_together_at_a_restarted_owner() {
-        restartFirstOwnerWithDocument();
-
-        assertThat(coordinatorsOfBatch()).containsOnly(owners.getFirst());
-    }
-
-    @Test
     void a_strict_batch_of_documents_is_written_right_after_all_owners_have_started() {
         restartFirstOwnerWithDocument();
         owners.forEach(nodes::start);
@@ -69,9 +62,8 @@ class ForwardedBatchesTest {
     }
 
     @Test
-    void documents_that_are_refused_after_their_wait_go_on_in_one_message() {
+    void documents_that_are_refused_go_on_in_one_message() {
         restartFirstOwnerWithDocument();
-        send(asked, SLOPPY);
         List<Message> forwarded = new ArrayList<>();
         nodes.lost = flight -> {
             if (flight.from().equals(asked) && flight.to().equals(owners.get(1))) {
@@ -81,16 +73,9 @@ class ForwardedBatchesTest {
         };
         nodes.disks.get(owners.getFirst()).writable = false;
 
-        assertThat(coordinators()).containsOnly(owners.get(1));
+        assertThat(coordinatorsOfBatch()).containsOnly(owners.get(1));
         assertThat(forwarded).hasAtLeastOneElementOfType(Message.Requests.class);
         assertThat(forwarded).doesNotHaveAnyElementsOfTypes(Message.CoordinatePut.class);
-    }
-
-    @Test
-    void documents_wait_together_at_the_asked_owner() {
-        restartFirstOwnerWithDocument();
-
-        assertThat(coordinatorsOfBatchAt(owners.getFirst())).containsOnly(owners.getFirst());
     }
 
     private void restartFirstOwnerWithDocument() {
@@ -113,11 +98,7 @@ class ForwardedBatchesTest {
     }
 
     private List<NodeId> coordinatorsOfBatch() {
-        return coordinatorsOfBatchAt(asked);
-    }
-
-    private List<NodeId> coordinatorsOfBatchAt(NodeId node) {
-        send(node, SLOPPY);
+        send(asked, SLOPPY);
         return coordinators();
     }
 

@@ -26,8 +26,6 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.dataplane.DataPlane;
-import dev.gramme.protocol.dataplane.DataPlaneSettings;
 import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
@@ -90,7 +88,7 @@ class PurgedDocumentsTest {
     }
 
     @Test
-    void a_change_waits_for_the_fences_of_another_owner() {
+    void a_change_before_the_owner_hears_of_the_purge_brings_nothing_back() {
         missPurge();
         hearNothing();
 
@@ -103,7 +101,7 @@ class PurgedDocumentsTest {
     }
 
     @Test
-    void a_forwarded_change_waits_too() {
+    void a_forwarded_change_brings_nothing_back() {
         missPurge();
         hearNothing();
 
@@ -115,7 +113,7 @@ class PurgedDocumentsTest {
     }
 
     @Test
-    void a_change_waits_for_owners_that_a_starting_node_has_not_found_yet() {
+    void a_change_before_a_starting_node_has_found_the_owners_brings_nothing_back() {
         missPurge();
         nodes.lost = ANSWERS;
         others.forEach(owner -> nodes.publish(owner, Liveness.DOWN));
@@ -128,7 +126,7 @@ class PurgedDocumentsTest {
     }
 
     @Test
-    void a_change_that_has_read_the_old_copy_is_refused() {
+    void a_change_that_has_read_the_old_copy_is_not_acknowledged() {
         GetOutcome.Read read = nodes.get(restored, KEY);
         missPurge();
         hearNothing();
@@ -137,7 +135,7 @@ class PurgedDocumentsTest {
                 restored, increment("new").withMode(new WriteMode.AfterRead(read.replicaState(), read.fence())));
         converge();
 
-        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Failed.class);
+        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Indeterminate.class);
         assertOtherOwnersHold();
     }
 
@@ -153,14 +151,10 @@ class PurgedDocumentsTest {
     }
 
     @Test
-    void after_an_ordinary_restart_a_change_waits_only_for_one_answer() {
+    void after_an_ordinary_restart_a_change_waits_for_nothing() {
         restartUnanswered();
-        nodes.lost = ANSWERS.and(flight -> flight.from().equals(others.getLast()));
 
-        long request = nodes.send(restored, increment("new"));
-        nodes.sleep(DataPlane.TICK_MILLIS);
-
-        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
+        assertThat(nodes.puts.get(nodes.send(restored, increment("new")))).isInstanceOf(PutOutcome.Written.class);
         assertOtherOwnersHold("{\"new\":1,\"old\":1}");
     }
 
@@ -182,33 +176,26 @@ class PurgedDocumentsTest {
     }
 
     @Test
-    void a_node_that_started_empty_does_not_wait() {
-        assertWritesAtOnce(new MiniCluster(3, 3));
-    }
-
-    @Test
-    void a_sole_owner_does_not_wait() {
-        assertWritesAtOnce(restartedWithDocument(new MiniCluster(3, 1)));
-    }
-
-    @Test
-    void a_node_that_does_not_purge_does_not_wait() {
-        DataPlaneSettings off =
-                PlaneSettings.builder().purges(PurgeLimits.DEFAULT.withAge(0)).build();
-
-        assertWritesAtOnce(restartedWithDocument(new MiniCluster(3, 3, 3, off)));
-    }
-
-    /** The return of the old field is a limit: see "What is not covered" in the essay of {@code tombstone}. */
-    @Test
-    void a_change_that_reaches_no_other_owner_is_kept_along_with_the_old_fields() {
+    void a_change_that_reaches_no_other_owner_brings_nothing_back() {
         missPurge();
         nodes.lost = ANSWERS;
         others.forEach(nodes::down);
 
         change();
 
-        assertOtherOwnersHold("{\"new\":1,\"old\":1}");
+        assertOtherOwnersHold("{\"new\":1}");
+    }
+
+    @Test
+    void a_change_that_only_the_restored_owner_has_stored_brings_nothing_back() {
+        missPurge();
+        nodes.lost = flight -> true;
+
+        long request = nodes.send(restored, MiniCluster.with(increment("new"), MiniCluster.options(0, 1, true, 600)));
+        converge();
+
+        assertThat(nodes.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
+        assertOtherOwnersHold();
     }
 
     @Test
@@ -286,22 +273,6 @@ class PurgedDocumentsTest {
         nodes.lost = flight -> flight.to().equals(restored);
         nodes.pass(SETTLE_MILLIS);
         nodes.lost = ANSWERS;
-    }
-
-    private static MiniCluster restartedWithDocument(MiniCluster cluster) {
-        cluster.bucket(KEY.bucket(), ConflictPolicy.MERGE);
-        cluster.send(cluster.owners(KEY).getFirst(), increment("old"));
-        cluster.ids.forEach(cluster::start);
-        return cluster;
-    }
-
-    private static void assertWritesAtOnce(MiniCluster cluster) {
-        cluster.lost = ANSWERS;
-        cluster.bucket(KEY.bucket(), ConflictPolicy.MERGE);
-
-        long request = cluster.send(cluster.owners(KEY).getFirst(), increment("new"));
-
-        assertThat(cluster.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
     }
 
     private void assertOtherOwnersHold(String... json) {

@@ -105,15 +105,13 @@ public final class AcknowledgedWritesSurvive implements Checker {
                             attempt.invokedNanos(),
                             attempt.answeredNanos());
         }
-        return history.losses().spare(write.key(), written.coordinator(), attempt.invokedNanos())
-                ? null
-                : history.losses()
-                        .excuseForLosing(
-                                write.key(),
-                                written.dot(),
-                                written.coordinator(),
-                                attempt.w(),
-                                attempt.invokedNanos(),
-                                attempt.answeredNanos());
+        return history.losses()
+                .excuseForLosing(
+                        write.key(),
+                        written.dot(),
+                        written.coordinator(),
+                        attempt.w(),
+                        attempt.invokedNanos(),
+                        attempt.answeredNanos());
     }
 }
