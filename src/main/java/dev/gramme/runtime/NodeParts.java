@@ -285,7 +285,7 @@ final class NodeParts {
     }
 
     private DataLoops dataLoops() {
-        DataPlaneSettings planeSettings = settings.planeSettings(storage.maxQueuedBytes());
+        DataPlaneSettings planeSettings = settings.planeSettings();
         List<DataLoop> made = new ArrayList<>();
         for (int loop = 0; loop < settings.loops(); loop++) {
             DataPlane plane = new DataPlane(

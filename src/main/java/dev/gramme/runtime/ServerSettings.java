@@ -208,12 +208,7 @@ record ServerSettings(
                 VersionSettings.THIS_RELEASE);
     }
 
-    /**
-     * The settings of the data planes.
-     *
-     * @param maxQueuedBytes the size of the changes that may wait for the commit log
-     */
-    DataPlaneSettings planeSettings(long maxQueuedBytes) {
+    DataPlaneSettings planeSettings() {
         return DataPlaneSettings.of(
                 self,
                 loops,

@@ -16,6 +16,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.PartialEffects;
@@ -192,7 +193,8 @@ class OutdatedHintsTest {
         mint(key(1), null);
         VersionSet state = disk.owned.get(key(1));
         replica = bootId();
-        ClusterState clusterState = new ClusterState(cluster.view(), Catalogue.EMPTY, promised(), RetryWindow.DEFAULT);
+        ClusterState clusterState =
+                new ClusterState(cluster.view(), Catalogue.EMPTY, promised(), RetryWindow.DEFAULT, Knobs.USUAL);
         List<Key> kept = new ArrayList<>();
         for (int later = 0; later < 3; later++) {
             PurgeFence fence = PurgeFence.of(PROMISED.value() + later);

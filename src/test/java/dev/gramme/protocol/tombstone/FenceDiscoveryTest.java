@@ -57,7 +57,7 @@ class FenceDiscoveryTest {
                 List.of(new Mutation.DropHint(P, KEY, B), new Mutation.PromiseFence(P, PurgeFence.of(9))),
                 store.logEntries.getFirst());
         assertEquals(PurgeFence.HIGHEST, joiningNode.fences.minimumMergeFence(P), "the promise is not durable yet");
-        joiningNode.lastWriteFinished(true);
+        joiningNode.lastWriteFinished();
 
         assertEquals(PurgeFence.of(9), joiningNode.fences.minimumMergeFence(P));
         assertFalse(joiningNode.purge.knowsFences());
@@ -134,7 +134,7 @@ class FenceDiscoveryTest {
 
         assertEquals(List.of(List.of(new Mutation.Purge(P, PurgeFence.of(5), List.of()))), store.logEntries);
         assertFalse(member.purge.knowsFences());
-        member.lastWriteFinished(true);
+        member.lastWriteFinished();
         member.purge.tick(member.event());
         assertTrue(member.purge.knowsFences());
         assertEquals(PurgeFence.of(5), member.fences.minimumMergeFence(P));
@@ -201,7 +201,7 @@ class FenceDiscoveryTest {
                             questions.get(i).id(), ReplicaStatus.OK, PurgeFence.of(9), PurgeFence.NONE, 1, List.of()),
                     joiningNode.event());
         }
-        joiningNode.lastWriteFinished(true);
+        joiningNode.lastWriteFinished();
         joiningNode.retry();
 
         assertTrue(joiningNode.purge.knowsFences());
@@ -234,7 +234,7 @@ class FenceDiscoveryTest {
         joiningNode.ownerAnswers(C, PurgeFence.of(9), PurgeFence.of(9));
 
         for (int i = 0; i < 4; i++) {
-            joiningNode.lastWriteFinished(true);
+            joiningNode.lastWriteFinished();
             joiningNode.retry();
         }
 
@@ -280,7 +280,7 @@ class FenceDiscoveryTest {
         store.canMarkIncomplete = false;
         PurgeFixture.Node node = fixture.node(D, joining(RING));
         List.of(A, B, C).forEach(owner -> node.ownerAnswers(owner, PurgeFence.of(9), PurgeFence.of(9)));
-        node.lastWriteFinished(true);
+        node.lastWriteFinished();
         node.pass(20);
         assertThat(store.logEntries).containsExactly(List.of(new Mutation.DropHint(P, KEY, B)));
 
@@ -288,7 +288,7 @@ class FenceDiscoveryTest {
         node.pass(10);
         assertEquals(PurgeFence.HIGHEST, node.fences.minimumMergeFence(P));
         assertThat(store.logEntries.getLast()).contains(new Mutation.QuarantinePartition(P));
-        node.lastWriteFinished(true);
+        node.lastWriteFinished();
         assertEquals(PurgeFence.of(9), node.fences.minimumMergeFence(P));
     }
 
@@ -300,7 +300,7 @@ class FenceDiscoveryTest {
         node.pass(10);
         assertFalse(node.purge.knowsFences());
 
-        node.lastWriteFinished(true);
+        node.lastWriteFinished();
         node.pass(10);
         assertTrue(node.purge.knowsFences());
     }
@@ -320,7 +320,7 @@ class FenceDiscoveryTest {
     void a_first_promise_holds_so_that_its_purge_does_not_count_as_missed() {
         PurgeFixture.Node node = fixture.node(D, joining(RING));
         node.ownerAnswers(A, PurgeFence.of(9), PurgeFence.NONE);
-        node.lastWriteFinished(true);
+        node.lastWriteFinished();
 
         node.fences.observe(P, PurgeFence.NONE, PurgeFence.of(9));
 
@@ -373,7 +373,7 @@ class FenceDiscoveryTest {
             node.pass(10);
 
             assertThat(store.logEntries).containsExactly(List.of(new Mutation.Purge(P, PurgeFence.of(9), List.of())));
-            node.lastWriteFinished(true);
+            node.lastWriteFinished();
             proposeAgain(node);
         }
     }

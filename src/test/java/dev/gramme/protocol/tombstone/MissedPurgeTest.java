@@ -44,7 +44,7 @@ class MissedPurgeTest {
                 store.logEntries);
         assertEquals(PurgeFence.NONE, owner.fences.fence(P), "the log entry is not durable yet");
         assertEquals(PurgeFence.of(7), owner.fences.minimumHintFence(P), "older hints are refused already");
-        owner.lastWriteFinished(true);
+        owner.lastWriteFinished();
         assertEquals(PurgeFence.of(7), owner.fences.fence(P));
     }
 
@@ -89,9 +89,9 @@ class MissedPurgeTest {
         assertEquals(1, store.hintScans);
         assertEquals(1, store.logEntries.size());
 
-        owner.lastWriteFinished(true);
+        owner.lastWriteFinished();
         owner.retry();
-        owner.lastWriteFinished(true);
+        owner.lastWriteFinished();
         owner.retry();
 
         assertEquals(3, store.hintScans);
@@ -108,9 +108,9 @@ class MissedPurgeTest {
         owner.hearsOfPurge(PurgeFence.of(7));
         owner.retry();
         assertEquals(1, store.logEntries.size(), "the first log entry of hints is not finished");
-        owner.lastWriteFinished(true);
+        owner.lastWriteFinished();
         owner.retry();
-        owner.lastWriteFinished(true);
+        owner.lastWriteFinished();
         owner.retry();
 
         List<Mutation> drop = List.of(new Mutation.DropHint(P, KEY, B));
@@ -158,6 +158,15 @@ class MissedPurgeTest {
         assertEquals(PurgeFence.of(7), store.hintsStayFrom);
     }
 
+    @Test
+    void a_node_outside_the_ring_drops_even_its_latest_hints() {
+        store.takesHintsForFresh = true;
+
+        fixture.node(PurgeFixture.D, Topologies.settled(RING)).hearsOfPurge(PurgeFence.of(7));
+
+        assertTrue(store.logEntries.getFirst().contains(new Mutation.DropHint(P, KEY, B)));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "PROMISED, PROMISED, quarantines",
@@ -188,7 +197,7 @@ class MissedPurgeTest {
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
         owner.knowledge.put(B, PurgeReply.Knowledge.MISSED);
         owner.hearsOfPurge(PurgeFence.of(7));
-        owner.lastWriteFinished(true);
+        owner.lastWriteFinished();
 
         owner.purge.handle(B, new PurgeRequest.Inquiry(1, P, PurgeFence.of(7)), owner.event());
         assertEquals(new PurgeReply.PurgeStatus(1, PurgeReply.Knowledge.MISSED), store.sent.getLast());
@@ -216,7 +225,7 @@ class MissedPurgeTest {
         PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(1, A)));
 
         owner.hearsOfPurge(PurgeFence.of(7));
-        owner.lastWriteFinished(true);
+        owner.lastWriteFinished();
 
         assertEquals(PurgeFence.of(7), owner.fences.promisedFence(P));
         assertEquals(PurgeFence.NONE, owner.fences.minimumMergeFence(P), "writes since the wipe have no fence");

@@ -176,7 +176,7 @@ final class PurgeFixture {
         }
 
         /** The last log entry becomes durable. */
-        void lastWriteFinished(boolean durable) {
+        void lastWriteFinished() {
             store.writeWaiters.persisted(store.writeId(), event());
         }
 

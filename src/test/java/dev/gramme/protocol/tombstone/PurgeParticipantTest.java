@@ -62,7 +62,7 @@ class PurgeParticipantTest {
         member.purge.tick(member.event());
         assertEquals(List.of(List.of(new Mutation.PromiseFence(P, PurgeFence.of(9)))), store.logEntries);
 
-        member.lastWriteFinished(true);
+        member.lastWriteFinished();
         assertEquals(new PurgeReply.Done(1, ReplicaStatus.OK, PurgeFence.of(9), false), store.sent.getLast());
     }
 
@@ -97,6 +97,26 @@ class PurgeParticipantTest {
         member.nanos += 2_000_000L * PurgeRounds.RETRY_MILLIS;
         member.purge.tick(member.event());
         assertEquals(List.of(), store.logEntries);
+    }
+
+    @Test
+    void an_owner_tells_a_joining_node_no_fence_that_may_stem_from_a_restored_disk() {
+        store.holds = true;
+        PurgeFixture.Node owner = fixture.node(A, joining(RING));
+        assertEquals(ReplicaStatus.NOT_OWNER, askAsJoiningNode(owner).status(), "no other owner has answered");
+
+        owner.ownerAnswers(B, PurgeFence.of(9), PurgeFence.of(9));
+        assertEquals(ReplicaStatus.NOT_OWNER, askAsJoiningNode(owner).status(), "it has missed a purge");
+
+        owner.retry();
+        owner.lastWriteFinished();
+        assertEquals(PurgeFence.of(9), askAsJoiningNode(owner).fence());
+    }
+
+    private PurgeReply.Keys askAsJoiningNode(PurgeFixture.Node owner) {
+        long ring = joining(RING).latest().hash();
+        owner.purge.handle(D, new PurgeRequest.Ask(1, P, ring, List.of()), owner.event());
+        return (PurgeReply.Keys) store.sent.getLast();
     }
 
     @Test

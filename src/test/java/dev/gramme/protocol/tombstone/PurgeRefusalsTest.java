@@ -109,7 +109,7 @@ class PurgeRefusalsTest {
         assertThat(store.sent).doesNotContain(done(false));
         assertThat(store.logEntries).hasSize(1);
 
-        member.lastWriteFinished(true);
+        member.lastWriteFinished();
         raise();
         assertThat(store.sent).endsWith(done(false), done(false));
     }
@@ -121,7 +121,7 @@ class PurgeRefusalsTest {
         commit();
         assertThat(store.sent).doesNotContain(done(true));
 
-        member.lastWriteFinished(true);
+        member.lastWriteFinished();
         commit();
         assertThat(store.sent).endsWith(done(true), done(true));
         assertThat(store.logEntries).containsOnlyOnce(List.of(new Mutation.Purge(P, FENCE, KEYS)));
@@ -288,7 +288,7 @@ class PurgeRefusalsTest {
         member = start(OWNER);
         member.knowledge.put(LEADER, PurgeReply.Knowledge.MISSED);
         member.hearsOfPurge(PurgeFence.of(7));
-        member.lastWriteFinished(true);
+        member.lastWriteFinished();
         promise();
 
         assertThat(purgeStatus(PurgeFence.of(5))).isEqualTo(PurgeReply.Knowledge.PROMISED);
@@ -522,7 +522,7 @@ class PurgeRefusalsTest {
     private void promise() {
         confirm();
         raise();
-        member.lastWriteFinished(true);
+        member.lastWriteFinished();
     }
 
     private void commit() {

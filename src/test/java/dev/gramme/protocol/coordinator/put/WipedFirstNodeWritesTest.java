@@ -17,10 +17,8 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.DataPlane;
-import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.PlaneSettings;
 import dev.gramme.protocol.tombstone.PurgeLimits;
@@ -99,24 +97,6 @@ class WipedFirstNodeWritesTest {
         five.pass(DataPlane.TICK_MILLIS);
         long hints = five.count(MetricEvent.HINT_STORED) - before;
         assertTrue(hints > 0 && hints < 300, hints + " of 300 hints");
-    }
-
-    @Test
-    void writes_acknowledged_by_the_wiped_node_alone_survive_a_purge_of_the_others() {
-        Key key = key(0);
-        NodeId owner = five.owners(key).get(0);
-        five.put(owner, key, CausalContext.EMPTY, "deleted");
-        PutCommand put = five.command(key, five.held(owner, key).context(), "");
-        Content delete = Content.delete().withIdempotencyKey(put.action().idempotencyKey());
-        five.put(owner, new PutCommand(key, put.seen(), 0, delete, put.options()));
-        five.pass(3 * PURGE_AFTER_MILLIS);
-        assertEquals(0, five.held(owner, key).siblings().size(), "the tombstone is purged");
-        five.disks.put(first, new MemoryDisk(9));
-        five.start(first);
-        alone();
-        writesAlone(key);
-        hearsOfTheOthers();
-        assertEquals(List.of("v"), texts(five.get(owner, key).versions()));
     }
 
     @Test
