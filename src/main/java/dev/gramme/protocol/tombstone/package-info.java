@@ -96,27 +96,39 @@
  * Otherwise, in one log entry, the node
  *
  * <ul>
- *   <li>quarantines all that it holds of the partition, whether it owns it or not, except versions that it created
- *       itself in this boot. Their context no longer covers what only a quarantined sibling had replaced, because that
- *       sibling may have no other copy;
- *   <li>drops the hints that may be older than the purge, and keeps those that it took in this boot under that fence or
- *       a higher one;
+ *   <li>quarantines all that it holds of the partition, whether it owns it or not;
+ *   <li>drops the hints that may be older than the purge. A member keeps those that it took in this boot under that
+ *       fence or a higher one, or made from its clients' writes alone;
  *   <li>promises the fence, and takes it as its purged fence if it owns the partition.
  * </ul>
  *
  * <p>An owner's partition is then {@linkplain dev.gramme.protocol.core.replica.IncompletePartitions incomplete} until
- * it has been compared with all other owners. The log entry is small enough for the queue of a busy log; where more
- * hints must go, the first of them are dropped by entries of their own. If the log refuses the entry, the data is
- * visible again and the node retries after a second, without delaying other partitions.
+ * it has been compared with all other owners. Where there are too many hints for one log entry, the first of them are
+ * dropped by entries of their own.
  *
- * <p>A new version of a document contains the copy that it was built on, which may be a hint. The quarantine must keep
- * that version, which may be acknowledged, and can't take the old fields out, because the node does not know which keys
- * were purged. So a node that started with data of a partition lets changes of documents wait briefly until another
- * owner has told it its fences ({@link dev.gramme.protocol.core.PurgeFences#awaitsOwners}). If it hears of a missed
- * purge, it leaves them to other coordinators until it has dealt with it.
+ * <p>The quarantine includes what the node has written since it started, because a new version may contain the old copy
+ * on which it was built, as a document's does. That loses no write which a sound node has acknowledged too. Suppose
+ * that n1 runs on a snapshot, and coordinates a put under its old fence:
+ *
+ * <ul>
+ *   <li>An owner that has purged refuses the version, and so does a fallback, which has promised the newer fence. n1
+ *       then forwards the client's command, and another node makes a version from its own data.
+ *   <li>An owner that has promised but not purged accepts the version and keeps it. It still has the tombstones.
+ *   <li>A joining node has promised an owner's fence. n1 tells it none before it has heard from another owner, nor
+ *       while it knows of a missed purge.
+ *   <li>If a second owner has missed the purge, both keep their data.
+ *   <li>A fallback that has missed the purge would accept the version, and later drop it. So an owner that has not
+ *       heard from another since its start lets a fallback coordinate while the others are down, and that hint stays.
+ * </ul>
+ *
+ * <p>From hearing of a missed purge until it has settled it, a node coordinates no write outside strong buckets.
+ *
+ * <p>An owner may also lose a partition's file after a promise, and miss the purge. It then has neither the tombstones
+ * nor their fence. So it merges nothing below its promise while it rebuilds the partition, and takes over the purged
+ * fence of the owners that it rebuilds from.
  *
  * <p>A crash can bring dropped hints back. So a node promises nothing for a partition until every drop of a hint is on
- * its disk. If the log has refused one, the node waits for a checkpoint that began afterwards.
+ * its disk.
  *
  * <h2>Changes of the ring, and nodes that take no part</h2>
  *
@@ -150,32 +162,18 @@
  *
  * <h2>What is not covered</h2>
  *
+ * <p>Each of these is an entry of {@code docs/internals/rare-cases.md}.
+ *
  * <ul>
- *   <li><b>A missed purge without witnesses.</b> If two owners go back to before a purge, or one of only two while the
- *       other restarts, they keep their data, including values that were deleted since. So do a sole owner that has
- *       forgotten a purge, and the nodes that ask it.
- *   <li><b>A change of a document at a restored node that hears from no witness.</b> If no other owner answers in
- *       time, or the first that does lacks the purge too, the node builds on its old copy, and the deleted fields
- *       return. It can't tell whether its disk was restored, and a node that restarts while it is cut off must stay
- *       writable. The promise of a non-owner is no evidence of a purge, because the round may have been given up.
- *   <li><b>Hints of a removed node.</b> A node that was removed by force, or cut off during its removal, may still keep
- *       hints. Owners refuse them after a purge.
- *   <li><b>A disk restored under a running node.</b> If the node restarts before it hears of a purge, it can't tell
- *       what it has received since from the older data, and quarantines all of it: writes that it alone has
- *       acknowledged (W = 1) and writes replicated to it. It drops the hints that it took before the restart.
- *   <li><b>An owner that loses its partition between promise and purge.</b> If it promised a fence, missed the purge,
- *       lost the partition's file and was filled again, it still accepts an old copy that was on its way all that time.
- *   <li><b>Many own writes.</b> A node that quarantines a partition keeps at most 4,096 keys, or 4 MiB, of what it
- *       wrote in this boot; less with a small heap. The rest is quarantined too.
- *   <li><b>A quarantined sibling without another copy.</b> The versions that it had replaced are lost with it if the
- *       key keeps its whole context. That is so for a document, whose sibling is then a value that is not JSON, and
- *       where the node had no room to remember what its own writes replaced: each data loop has 1 MiB for that, enough
- *       for about 3,000 keys with older siblings, and each key 256 ranges of dots.
- *   <li><b>Versions of one actor from two boots.</b> If a version of this boot is a sibling of one that the same actor
- *       created in an earlier boot, no context can tell them apart, and both are quarantined.
- *   <li><b>A write without a context while a partition is being quarantined.</b> If the log then refuses the log entry,
- *       this write replaces what the node held of the key before. Versions that only this node had acknowledged (W =
- *       1), and those beyond the limits above, are lost.
+ *   <li><b>A missed purge without witnesses</b> (lost copies). If two owners go back to before a purge, or one of only
+ *       two while the other restarts, they keep their data, including values that were deleted since. So do a sole
+ *       owner that has forgotten a purge, and the nodes that ask it.
+ *   <li><b>A write on two disks that have both missed the purge</b> (lost copies). If at most one of them is an
+ *       owner's, the write survives only in the hint of a fallback that has coordinated it, has mixed no older data
+ *       into it, and has not restarted since.
+ *   <li><b>A write on one disk that has missed the purge</b> (a single copy) is quarantined or dropped likewise.
+ *   <li><b>Data of a removed node</b> (forced removal). A node that was removed by force, or cut off during its
+ *       removal, gives up the states and hints of the partitions that were purged without it.
  * </ul>
  */
 @NullMarked
