@@ -144,6 +144,10 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private Reply route(Asked request) {
+        if (request.uri().equals("/q/health/live")) {
+            // A command sends these whenever an answer is late, as on a busy machine.
+            return Reply.json("{}");
+        }
         if (request.uri().startsWith("/console/table?")) {
             return tables.apply(request.uri().substring(request.uri().indexOf('=') + 1));
         }

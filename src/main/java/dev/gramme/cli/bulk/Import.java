@@ -121,7 +121,7 @@ final class Import {
         }
     }
 
-    private void send(List<EntryQueue.Entry> batch) {
+    private void send(List<EntryQueue.Entry> batch) throws InterruptedException {
         List<JsonNode> answers;
         String noAnswer = "";
         try {

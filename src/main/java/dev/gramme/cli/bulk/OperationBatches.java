@@ -37,6 +37,7 @@ final class OperationBatches {
     private final String path;
     private final Duration timeout;
     private final AtomicLong sent = new AtomicLong();
+    private final AbandonedWrites abandoned = new AbandonedWrites();
 
     /**
      * @param query of each request, with its question mark
@@ -54,18 +55,24 @@ final class OperationBatches {
      * @return the answers in the same order; if the node refused the whole batch, each is that refusal
      * @throws dev.gramme.tools.rest.RestClient.RequestFailedException if no node answered
      */
-    List<JsonNode> send(List<EntryWrite> writes) {
+    List<JsonNode> send(List<EntryWrite> writes) throws InterruptedException {
         byte[] body = body(writes);
         if (body.length > MAX_BYTES) {
             return writes.size() > 1 ? sendHalves(writes) : List.of(tooLarge(writes.getFirst()));
         }
+        abandoned.awaitEarlierEntries(writes);
+        long timeoutNanos = System.nanoTime() + timeout.toNanos();
         HttpResponse<byte[]> response = restClient
                 .send(
                         path,
                         sent.getAndIncrement(),
                         timeout,
                         request -> request.header("Content-Type", "application/json")
-                                .POST(HttpRequest.BodyPublishers.ofByteArray(body)))
+                                .POST(HttpRequest.BodyPublishers.ofByteArray(body)),
+                        () -> {
+                            abandoned.add(writes, timeoutNanos);
+                            return true;
+                        })
                 .response();
         if (response.statusCode() == TOO_LARGE && writes.size() > 1) {
             // A proxy may have a lower size limit than the nodes.
@@ -86,7 +93,7 @@ final class OperationBatches {
         return answer.has("unconfirmed") ? refused(UNAVAILABLE, "no owner of the key can be reached") : answer;
     }
 
-    private List<JsonNode> sendHalves(List<EntryWrite> writes) {
+    private List<JsonNode> sendHalves(List<EntryWrite> writes) throws InterruptedException {
         int half = writes.size() / 2;
         List<JsonNode> answers = new ArrayList<>(send(writes.subList(0, half)));
         answers.addAll(send(writes.subList(half, writes.size())));

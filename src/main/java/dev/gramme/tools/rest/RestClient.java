@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The HTTP client of the commands.
  *
  * <p>Any node can serve any request. If one can't be reached, does not answer in time, or reports that it can't take
- * requests now, the next one is asked. Unlike the Java client, a command asks each of its {@link Nodes} only once,
+ * requests now, the next one is asked. A read does not wait for a {@linkplain SilentNodes frozen} node. Unlike the Java client, a command asks each of its {@link Nodes} only once,
  * unless it knows that the request is idempotent ({@link #sendIdempotent}, {@link #poll}). Thread-safe.
  */
 public final class RestClient {
@@ -80,6 +82,7 @@ public final class RestClient {
     private final IdentifiedUrls identifiedUrls;
 
     private final AtomicLong turn = new AtomicLong();
+    private final SilentNodes silentNodes = new SilentNodes(this::client);
 
     /** Whether a background thread has been started to initialize Jackson. */
     private volatile boolean isJsonWarmedUp;
@@ -200,12 +203,26 @@ public final class RestClient {
      */
     public Answer send(
             String path, long startIndex, Duration timeoutPerNode, UnaryOperator<HttpRequest.Builder> request) {
-        Answer first = sendInTurn(path, startIndex, timeoutPerNode, request);
+        return send(path, startIndex, timeoutPerNode, request, () -> false);
+    }
+
+    /**
+     * The same for a write that need not wait for a frozen node, although that node may still carry it out later.
+     *
+     * @param abandons is asked when the request waits at such a node
+     */
+    public Answer send(
+            String path,
+            long startIndex,
+            Duration timeoutPerNode,
+            UnaryOperator<HttpRequest.Builder> request,
+            BooleanSupplier abandons) {
+        Answer first = sendInTurn(path, startIndex, timeoutPerNode, request, abandons);
         if (first.response().statusCode() != 401 || !isRenewed(first.response().request())) {
             return first;
         }
         try {
-            Answer second = sendInTurn(path, startIndex, timeoutPerNode, request);
+            Answer second = sendInTurn(path, startIndex, timeoutPerNode, request, abandons);
             return new Answer(second.response(), first.maybeDoneBefore() || second.maybeDoneBefore());
         } catch (RequestFailedException e) {
             throw first.maybeDoneBefore() ? new RequestFailedException(String.valueOf(e.getMessage()), true) : e;
@@ -223,11 +240,15 @@ public final class RestClient {
     }
 
     private Answer sendInTurn(
-            String path, long startIndex, Duration timeoutPerNode, UnaryOperator<HttpRequest.Builder> request) {
+            String path,
+            long startIndex,
+            Duration timeoutPerNode,
+            UnaryOperator<HttpRequest.Builder> request,
+            BooleanSupplier abandons) {
         StringBuilder tried = new StringBuilder();
         boolean maybeDone = false;
         int untrusted = 0;
-        List<String> order = nodes().order(startIndex);
+        List<String> order = silentNodes.last(nodes().order(startIndex));
         for (int i = 0; i < order.size(); i++) {
             String url = order.get(i);
             Optional<String> rejection = identifiedUrls.rejection(url, () -> NodeProbe.of(withoutCredentials(url)));
@@ -236,13 +257,8 @@ public final class RestClient {
                 continue;
             }
             try {
-                HttpResponse<byte[]> response = nodes().ask(
-                                url,
-                                path,
-                                timeoutPerNode,
-                                request,
-                                head -> new WatchedBody<>(
-                                        HttpResponse.BodySubscribers.ofByteArray(), timeoutPerNode, 1));
+                HttpResponse<byte[]> response =
+                        ask(url, order.subList(i + 1, order.size()), path, timeoutPerNode, request, abandons);
                 if (i + 1 == order.size() || !ProblemText.asksForAnotherNode(response)) {
                     return new Answer(response, maybeDone);
                 }
@@ -267,6 +283,36 @@ public final class RestClient {
                         + "\nCheck that a node is running there, or name another one with --url http://HOST:PORT"
                         + advice.apply(order),
                 maybeDone);
+    }
+
+    private HttpResponse<byte[]> ask(
+            String url,
+            List<String> next,
+            String path,
+            Duration timeout,
+            UnaryOperator<HttpRequest.Builder> request,
+            BooleanSupplier abandons)
+            throws IOException, InterruptedException {
+        AtomicBoolean isRead = new AtomicBoolean();
+        UnaryOperator<HttpRequest.Builder> noted = builder -> {
+            HttpRequest.Builder built = request.apply(builder);
+            isRead.set(built.build().method().equals("GET"));
+            return built;
+        };
+        HttpResponse.BodyHandler<byte[]> body =
+                head -> new WatchedBody<>(HttpResponse.BodySubscribers.ofByteArray(), timeout, 1);
+        return silentNodes.watch(
+                url,
+                next,
+                () -> nodes().ask(url, path, timeout, noted, body),
+                () -> isRead.get() || abandons.getAsBoolean());
+    }
+
+    /** Finds the frozen nodes now, for a command whose writes would wait for them until they time out. */
+    public void avoidFrozenNodes() {
+        if (urls().size() > 1) {
+            silentNodes.survey(urls());
+        }
     }
 
     /**

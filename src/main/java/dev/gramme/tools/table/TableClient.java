@@ -114,6 +114,8 @@ public final class TableClient {
 
     /** @param guard runs before each attempt at each node, and throws to prevent it */
     public static TableClient at(RestClient nodes, String table, Supplier<Retries> retries, Runnable guard) {
+        // A write that was abandoned at a frozen node could replace a newer one when that node wakes.
+        nodes.avoidFrozenNodes();
         AtomicLong turn = new AtomicLong();
         Transport transport = (target, id, body) -> {
             HttpResponse<byte[]> answer = nodes.send(PATH, turn.getAndIncrement(), TIMEOUT, request -> {
