@@ -30,6 +30,7 @@ import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.loops.MemberReports;
 import dev.gramme.runtime.loops.MessageRouter;
+import dev.gramme.runtime.loops.ReserveThread;
 import dev.gramme.runtime.loops.TableLoop;
 import dev.gramme.runtime.loops.TransactionLoop;
 import dev.gramme.runtime.metrics.DiskMetrics;
@@ -104,6 +105,7 @@ final class NodeParts {
     final Absences absences = new Absences();
 
     private final SharedBackgroundController background;
+    private final ReserveThread reportThread;
     private final PlainTraffic plainTraffic;
     private final SeedResolver seeds;
     private final SettingsWatch settingsWatch;
@@ -177,7 +179,9 @@ final class NodeParts {
 
         // All receivers of messages must exist before the bridge opens.
         Path dataDirectory = settings.storage().directory();
-        reports = memberReports(loadMeters, dataDirectory, vertx);
+        reportThread =
+                new ReserveThread("gramme-reports", task -> vertx.executeBlocking(Executors.callable(task), false));
+        reports = memberReports(loadMeters, dataDirectory);
         reports.provide(ClusterTop.TOPIC, environment.traffic()::report);
         trafficTimer = new TrafficTimer(environment.traffic(), vertx);
         settingsWatch = new SettingsWatch(settings.announced(), control, reports, vertx);
@@ -267,11 +271,11 @@ final class NodeParts {
         return saved.withTable(settings.firstKey() == null ? all : all.installed(settings.firstKey()));
     }
 
-    private MemberReports memberReports(LoadMeters loadMeters, Path dataDirectory, Vertx vertx) {
+    private MemberReports memberReports(LoadMeters loadMeters, Path dataDirectory) {
         return new MemberReports(
                 settings.self(),
                 () -> loadMeters.read(dataDirectory),
-                task -> vertx.executeBlocking(Executors.callable(task), false),
+                reportThread,
                 () -> control.cluster().members().stream()
                         .map(member -> member.id())
                         .toList(),
@@ -371,6 +375,7 @@ final class NodeParts {
         newKeyWatch.close();
         membershipRecorder.close();
         trafficTimer.close();
+        reportThread.close();
         control.close();
         loops.close();
         environment.close();

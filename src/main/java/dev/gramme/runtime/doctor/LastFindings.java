@@ -8,8 +8,11 @@ import dev.gramme.runtime.beans.ClusterReports;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -18,12 +21,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers what the doctor last found on each member's machine. A member that is away reports nothing, although an
- * expired certificate or a full heap is often why it is away. Thread-safe.
+ * Remembers what the doctor last found on each member's machine. A member that is away or overloaded reports
+ * nothing, although an expired certificate or a lack of threads is often the very reason. Thread-safe.
  *
- * <p>Any node may have run the last diagnosis, so all are asked while a member is away. A node with findings about
+ * <p>Any node may have run the last diagnosis, so all are asked while a report is missing. A node with findings about
  * itself has the others copy them.
  */
 @Singleton
@@ -51,14 +55,28 @@ public final class LastFindings {
 
     private static final Set<String> AWAY = ids(Rule.MEMBER_DOWN, Rule.MEMBER_REFUSED, Rule.RESTARTING);
 
-    /** @param text empty if nothing was found */
+    /**
+     * @param text sums up the findings; empty if there were none
+     * @param findings null from 0.9
+     */
     @RegisterForReflection
-    record Note(long ageMillis, String text) {}
+    record Note(long ageMillis, String text, @Nullable List<Diagnosis.Finding> findings) {}
 
     @RegisterForReflection
     record Notes(Map<String, Note> byMember) {}
 
-    private record Kept(long atNanos, String text) {}
+    private record Kept(long atNanos, String text, List<Diagnosis.Finding> findings) {
+        static Kept of(Note note, long askedNanos) {
+            return new Kept(
+                    askedNanos - TimeUnit.MILLISECONDS.toNanos(note.ageMillis),
+                    note.text,
+                    Objects.requireNonNullElse(note.findings, List.of()));
+        }
+
+        Note note() {
+            return new Note(Math.ceilDiv(System.nanoTime() - atNanos, 1_000_000), text, findings);
+        }
+    }
 
     private final ClusterReports reports;
     private final Map<String, Kept> kept = new ConcurrentHashMap<>();
@@ -78,8 +96,7 @@ public final class LastFindings {
                 copyFrom(node -> node.name().equals(source)).subscribe().with(copied -> {});
             }
             Map<String, Note> notes = new TreeMap<>();
-            kept.forEach((member, last) ->
-                    notes.put(member, new Note(Math.ceilDiv(System.nanoTime() - last.atNanos, 1_000_000), last.text)));
+            kept.forEach((member, last) -> notes.put(member, last.note()));
             return new Notes(notes);
         });
     }
@@ -92,18 +109,18 @@ public final class LastFindings {
                         .flatMap(Optional::stream)
                         .forEach(notes -> notes.byMember.forEach((member, note) -> kept.merge(
                                 member,
-                                new Kept(askedNanos - TimeUnit.MILLISECONDS.toNanos(note.ageMillis), note.text),
+                                Kept.of(note, askedNanos),
                                 (own, other) -> other.atNanos - own.atNanos > 0 ? other : own))));
     }
 
-    /** Diagnoses the cluster, and adds their last findings to those about members that are away. */
+    /** Diagnoses the cluster, and adds the last findings about the members whose report is missing. */
     public Uni<Diagnosis> diagnose(Evidence evidence) {
         Diagnosis diagnosis = Rule.diagnose(evidence);
         Set<String> present = evidence.facts().keySet();
         String before = textOf(diagnosis.seenBy());
         kept.keySet()
                 .retainAll(evidence.status().members().stream().map(Member::id).toList());
-        present.forEach(member -> kept.put(member, new Kept(System.nanoTime(), about(member, diagnosis))));
+        present.forEach(member -> kept.put(member, about(member, diagnosis)));
         if (!before.isEmpty() || !textOf(diagnosis.seenBy()).isEmpty()) {
             List<String> others = present.stream()
                     .filter(node -> !node.equals(diagnosis.seenBy()))
@@ -113,11 +130,39 @@ public final class LastFindings {
                     .subscribe()
                     .with(told -> {});
         }
-        if (evidence.absentMembers().isEmpty()) {
+        if (evidence.unreported().isEmpty()) {
             return Uni.createFrom().item(diagnosis);
         }
         return copyFrom(node -> present.contains(node.name()))
-                .map(copied -> diagnosis.withEachFinding(finding -> withLastFindings(finding, present)));
+                .map(copied -> withUnrefuted(diagnosis, evidence))
+                .map(all -> all.withEachFinding(finding -> withLastFindings(finding, present)));
+    }
+
+    /** A member that runs but sends no report has not said that its problems are over, so they remain findings. */
+    private Diagnosis withUnrefuted(Diagnosis diagnosis, Evidence evidence) {
+        List<Diagnosis.Finding> all = new ArrayList<>(diagnosis.findings());
+        for (String member : evidence.unreported()) {
+            if (isNamed(member, AWAY, all) || !(kept.get(member) instanceof Kept last)) {
+                continue;
+            }
+            String age = "This is from the last report of " + member + ", "
+                    + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - last.atNanos)
+                    + " s ago. It has sent none since.";
+            for (Diagnosis.Finding finding : last.findings) {
+                if (!isNamed(member, Set.of(finding.rule()), diagnosis.findings())) {
+                    all.add(finding.alsoObserved(age));
+                }
+            }
+        }
+        List<String> order = Stream.of(Rule.values()).map(Rule::id).toList();
+        all.sort(Comparator.comparingInt(finding -> order.indexOf(finding.rule())));
+        return new Diagnosis(diagnosis.seenBy(), all, diagnosis.links());
+    }
+
+    private static boolean isNamed(String member, Set<String> rules, List<Diagnosis.Finding> findings) {
+        return findings.stream()
+                .anyMatch(finding ->
+                        rules.contains(finding.rule()) && finding.nodes().contains(member));
     }
 
     private Diagnosis.Finding withLastFindings(Diagnosis.Finding finding, Set<String> present) {
@@ -135,13 +180,16 @@ public final class LastFindings {
         return kept.get(member) instanceof Kept last ? last.text : "";
     }
 
-    private static String about(String member, Diagnosis diagnosis) {
-        return diagnosis.findings().stream()
+    private static Kept about(String member, Diagnosis diagnosis) {
+        List<Diagnosis.Finding> findings = diagnosis.findings().stream()
                 .filter(finding ->
                         KEPT.contains(finding.rule()) && finding.nodes().contains(member))
                 .limit(MAX_FINDINGS)
+                .toList();
+        String text = findings.stream()
                 .map(finding -> finding.title() + ". " + factsOf(finding))
                 .collect(Collectors.joining(" "));
+        return new Kept(System.nanoTime(), text, findings);
     }
 
     /** Leaves out the guesses and the advice, which were meant for a running member. */

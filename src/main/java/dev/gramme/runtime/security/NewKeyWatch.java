@@ -23,8 +23,8 @@ public final class NewKeyWatch implements AutoCloseable {
     private final ControlLoop control;
     private final Vertx vertx;
     private long timer = -1;
-    private String lastFailure = "";
-    private boolean isInstalling;
+    private volatile String lastFailure = "";
+    private volatile boolean isInstalling;
 
     public NewKeyWatch(NewKeyFile file, ControlLoop control, Vertx vertx) {
         this.file = file;
@@ -36,10 +36,14 @@ public final class NewKeyWatch implements AutoCloseable {
         timer = PeriodicTimer.startNow(vertx, INTERVAL_MILLIS, () -> runBlocking(this::poll));
     }
 
+    /** The pool may refuse the task, as when the node is out of threads. The file stays, so a later poll tries again. */
     private void runBlocking(Runnable task) {
-        vertx.executeBlocking(Executors.callable(task))
-                .onFailure(e ->
-                        LOG.error("can't install the access key that gramme key init left in the data directory", e));
+        vertx.executeBlocking(Executors.callable(task)).onFailure(this::failed);
+    }
+
+    private void failed(Throwable failure) {
+        isInstalling = false;
+        report("this node could not check its data directory for changes, and will try again: " + failure);
     }
 
     private synchronized void poll() {
@@ -48,7 +52,7 @@ public final class NewKeyWatch implements AutoCloseable {
                 file.changes().forEach(this::install);
             }
         } catch (UncheckedIOException e) {
-            report(e);
+            report(String.valueOf(e.getMessage()));
         }
     }
 
@@ -82,12 +86,11 @@ public final class NewKeyWatch implements AutoCloseable {
                         compared.others(), change.key().name());
             }
         } catch (UncheckedIOException e) {
-            report(e);
+            report(String.valueOf(e.getMessage()));
         }
     }
 
-    private synchronized void report(UncheckedIOException failure) {
-        String text = String.valueOf(failure.getMessage());
+    private void report(String text) {
         if (!text.equals(lastFailure)) {
             lastFailure = text;
             LOG.warn(text);

@@ -61,6 +61,26 @@ class LastFindingsTest {
     }
 
     @Test
+    void a_finding_remains_while_its_node_runs_without_reporting_and_ends_with_the_next_report() {
+        cluster.resource = "threads";
+        cluster.usedResource = 100;
+        diagnosisAt(start("n3"));
+        LastFindings first = start("n1");
+        cluster.reports = false;
+        assertThat(diagnosisAt(first)).containsOnlyOnce("title=n2 is running out of threads");
+        cluster.liveness = "down";
+        assertThat(diagnosisAt(first))
+                .contains("n2 is not responding", "title=n2 is running out of threads", "last report of n2");
+
+        cluster.liveness = "up";
+        cluster.reports = true;
+        cluster.usedResource = 50;
+        assertThat(diagnosisAt(first)).doesNotContain("threads");
+        cluster.reports = false;
+        assertThat(diagnosisAt(first)).doesNotContain("threads");
+    }
+
+    @Test
     void the_examining_node_leaves_copies_if_it_is_sick_itself() {
         LastFindings third = start("n3");
         cluster.areOthersWritable = false;
