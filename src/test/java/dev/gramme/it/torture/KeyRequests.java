@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the answers about single keys into operations of the journal. It knows the cluster's key, so that it can read
@@ -100,9 +101,24 @@ final class KeyRequests {
 
     private Operation record(Key key, Answer answer, int r, boolean strict, boolean isFinal) {
         Operation get = new Operation.Get(
-                answer.asked(), r, strict, isFinal, answer.beganNanos(), answer.endedNanos(), values(key, answer));
+                answer.asked(),
+                r,
+                strict,
+                isFinal,
+                answer.beganNanos(),
+                answer.endedNanos(),
+                values(key, answer),
+                hidden(key, answer));
         clients.journal().add(key, get);
         return get;
+    }
+
+    private Operation.@Nullable Hidden hidden(Key key, Answer answer) {
+        if (answer.status() != 404 || answer.context().isEmpty() || !Bucket.isLastWriteWins(key)) {
+            return null;
+        }
+        ClientContext context = decode(key, answer.context());
+        return context.seen().isEmpty() ? null : new Operation.Hidden(context.time(), context.seen());
     }
 
     private List<Operation.Value> values(Key key, Answer answer) {

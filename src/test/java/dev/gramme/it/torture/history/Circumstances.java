@@ -12,6 +12,12 @@ import java.util.concurrent.TimeUnit;
 
 /** The clock of a test, and those of its faults that change what the store promises. Thread-safe. */
 public final class Circumstances {
+    /** Allows for the difference between the test's clock and the nodes' wall clocks. */
+    private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** A clock that is wrong within this time after an operation's beginning may matter to it. */
+    static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private record WrongClock(long fromNanos, long untilNanos, long errorMillis) {}
 
     private record LostDisk(NodeId node, long atNanos) {}
@@ -63,6 +69,20 @@ public final class Circumstances {
     /** Returns the hybrid logical time of a correct clock. */
     long hybridTime(long nanos) {
         return HybridLogicalClock.firstOf(originMillis + TimeUnit.NANOSECONDS.toMillis(nanos));
+    }
+
+    /** Returns by how much the times of an operation that began then may be wrong. */
+    long timeErrorNanos(long beganNanos) {
+        return TimeUnit.MILLISECONDS.toNanos(clockErrorMillis(beganNanos, beganNanos + AFTERMATH_NANOS)) + SLACK_NANOS;
+    }
+
+    /** Returns the earliest hybrid logical time that a node can give to an operation. */
+    long earliestTime(long beganNanos) {
+        return hybridTime(beganNanos - timeErrorNanos(beganNanos));
+    }
+
+    long latestTime(long beganNanos, long endedNanos) {
+        return hybridTime(endedNanos + timeErrorNanos(beganNanos));
     }
 
     /** Tells a history what happened between these times. */

@@ -33,12 +33,6 @@ final class KeyHistory {
     static final int REPLICAS = 3;
     static final int QUORUM = 2;
 
-    /** Allows for the difference between the test's clock and the nodes' wall clocks. */
-    private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
-    /** A clock that is wrong within this time after an operation's beginning may matter to it. */
-    private static final long AFTERMATH_NANOS = TimeUnit.SECONDS.toNanos(30);
-
     private final Key key;
     private final List<Operation> all;
     private final List<Operation> kept;
@@ -80,10 +74,13 @@ final class KeyHistory {
             return new DocumentHistory(key, history).findings(all, kept);
         }
         versions.record(writes, all);
+        versions.recordHidden(writes, all, circumstances);
         all.forEach(this::add);
         if (!writes.isEmpty()) {
             circumstances.addTo(
-                    history, writes.getFirst().beganNanos(), writes.getLast().beganNanos() + AFTERMATH_NANOS);
+                    history,
+                    writes.getFirst().beganNanos(),
+                    writes.getLast().beganNanos() + Circumstances.AFTERMATH_NANOS);
         }
         List<String> found = new ArrayList<>(versions.unexplained());
         List<FinalState> finalStates = finalStates();
@@ -113,23 +110,22 @@ final class KeyHistory {
         }
         boolean hasFailed = put.attempts().stream().allMatch(attempt -> attempt.outcome() instanceof PutOutcome.Failed);
         boolean isNamed = put.attempts().size() == 1 && !dotOf(put).equals(Operation.UNKNOWN_DOT);
-        boolean vanishes = put.isDelete() || put.ttlSeconds() > 0;
-        if (hasFailed || (isNamed && !vanishes)) {
+        if (hasFailed || (isNamed && !put.vanishes())) {
             return;
         }
-        long errorNanos = TimeUnit.MILLISECONDS.toNanos(errorMillis) + SLACK_NANOS;
-        long time = put.attempts().stream().allMatch(KeyHistory::hasEnded)
-                ? circumstances.hybridTime(put.attempts().getLast().answeredNanos() + errorNanos)
+        long time = put.hasEnded()
+                ? circumstances.latestTime(
+                        put.beganNanos(), put.attempts().getLast().answeredNanos())
                 : Long.MAX_VALUE;
         Version unseen =
                 versions.recordUnseen(write, time, put.attempts().getFirst().asked(), put.beganNanos());
-        if (vanishes) {
-            hide(unseen, put.beganNanos() + TimeUnit.SECONDS.toNanos(put.ttlSeconds()) - errorNanos);
+        if (put.vanishes()) {
+            hide(
+                    unseen,
+                    put.beganNanos()
+                            + TimeUnit.SECONDS.toNanos(put.ttlSeconds())
+                            - circumstances.timeErrorNanos(put.beganNanos()));
         }
-    }
-
-    private static boolean hasEnded(Write.Attempt attempt) {
-        return attempt.outcome() instanceof PutOutcome.Written || attempt.outcome() instanceof PutOutcome.Failed;
     }
 
     private static Write.Attempt withClockError(Write.Attempt a, long errorMillis) {
@@ -231,7 +227,7 @@ final class KeyHistory {
     }
 
     private long clockErrorMillis(long beganNanos) {
-        return circumstances.clockErrorMillis(beganNanos, beganNanos + AFTERMATH_NANOS);
+        return circumstances.clockErrorMillis(beganNanos, beganNanos + Circumstances.AFTERMATH_NANOS);
     }
 
     private List<FinalState> finalStates() {

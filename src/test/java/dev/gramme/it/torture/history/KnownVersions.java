@@ -43,6 +43,20 @@ final class KnownVersions {
         sightings.forEach(each -> ledger.recordStored(each.node, key, stateOf(List.of(each.version)), each.atNanos, 0));
     }
 
+    /** Adds the versions that reads have not shown, but betrayed. Call it before any stand-in is recorded. */
+    void recordHidden(List<Operation> writes, List<Operation> operations, Circumstances circumstances) {
+        HiddenVersions hiddenVersions = new HiddenVersions(writes, ledger, circumstances);
+        for (Operation operation : operations) {
+            if (operation instanceof Operation.Get get && get.hidden() instanceof Operation.Hidden hidden) {
+                hiddenVersions.identify(hidden).ifPresent(found -> {
+                    Content content = contentOf(writes.indexOf(found.write()), found.write());
+                    Version version = new Version(found.dot(), hidden.time(), content);
+                    ledger.recordStored(get.asked(), key, stateOf(List.of(version)), get.endedNanos(), 0);
+                });
+            }
+        }
+    }
+
     private static void addAcknowledged(Operation.Put put, Content content, List<Sighting> sightings) {
         for (Write.Attempt attempt : put.attempts()) {
             if (attempt.outcome() instanceof PutOutcome.Written written

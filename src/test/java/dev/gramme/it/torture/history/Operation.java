@@ -4,6 +4,7 @@ import static dev.gramme.sim.history.History.seconds;
 
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.sim.history.DocumentChange;
 import dev.gramme.sim.history.Write;
@@ -30,6 +31,13 @@ public sealed interface Operation {
     record Value(String text, Dot dot, long time) {}
 
     /**
+     * What the context of a 404 tells about the tombstone or expired value that has won in a last-write-wins bucket.
+     *
+     * @param time its hybrid logical time
+     */
+    record Hidden(long time, CausalContext context) {}
+
+    /**
      * A put or a delete.
      *
      * @param name its value and idempotency key
@@ -47,6 +55,18 @@ public sealed interface Operation {
             return attempts.getFirst().invokedNanos();
         }
 
+        /** Whether reads don't show its version, at once or after a while. */
+        boolean vanishes() {
+            return isDelete || ttlSeconds > 0;
+        }
+
+        /** Whether no node can still carry out one of its attempts. */
+        boolean hasEnded() {
+            return attempts.stream()
+                    .map(Write.Attempt::outcome)
+                    .allMatch(outcome -> outcome instanceof PutOutcome.Written || outcome instanceof PutOutcome.Failed);
+        }
+
         @Override
         public String describe() {
             return (isDelete ? "delete " : "put ") + name + (ttlSeconds > 0 ? " for " + ttlSeconds + " s" : "")
@@ -61,15 +81,34 @@ public sealed interface Operation {
      * @param isFinal whether the faults were over, and the cluster had converged
      */
     record Get(
-            NodeId asked, int r, boolean strict, boolean isFinal, long beganNanos, long endedNanos, List<Value> values)
+            NodeId asked,
+            int r,
+            boolean strict,
+            boolean isFinal,
+            long beganNanos,
+            long endedNanos,
+            List<Value> values,
+            @Nullable Hidden hidden)
             implements Operation {
+        public Get(
+                NodeId asked,
+                int r,
+                boolean strict,
+                boolean isFinal,
+                long beganNanos,
+                long endedNanos,
+                List<Value> values) {
+            this(asked, r, strict, isFinal, beganNanos, endedNanos, values, null);
+        }
+
         @Override
         public String describe() {
             return (isFinal ? "final " : "") + (strict ? "strict " : "") + "get at " + asked + " until "
                     + seconds(endedNanos) + ": "
                     + values.stream()
                             .map(value -> value.text() + " as " + value.dot())
-                            .toList();
+                            .toList()
+                    + (hidden == null ? "" : ", with the context " + hidden.context());
         }
     }
 

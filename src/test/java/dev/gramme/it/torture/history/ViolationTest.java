@@ -152,6 +152,68 @@ class ViolationTest {
         assertThat(violation()).isEmpty();
     }
 
+    /** A delete is acknowledged, a put follows at actor 2, and a retry of the delete gets no answer. */
+    private Operation.Put putBetweenDeleteAndUnansweredRetry() {
+        key = Key.of(Bucket.LAST_WRITE_WINS, "k");
+        List<Write.Attempt> attempts = new ArrayList<>(attempt(written()));
+        add(new Operation.Put("delete", true, 0, null, attempts));
+        Operation.Put later = add(new Operation.Put("b", false, 0, null, attempt(written(2))));
+        attempts.add(new Write.Attempt(NODE, 2, true, now(), end(), 0, null));
+        get(later);
+        return later;
+    }
+
+    private void findNothingSince(long versionNanos, Dot... latestDots) {
+        Operation.Hidden hidden = new Operation.Hidden(
+                circumstances.hybridTime(versionNanos), CausalContext.EMPTY.withDots(List.of(latestDots)));
+        add(new Operation.Get(NODE, 2, true, false, now(), end(), List.of(), hidden));
+    }
+
+    @Test
+    void a_retry_without_an_answer_that_beats_a_later_write_is_found_by_the_context_of_a_read() {
+        putBetweenDeleteAndUnansweredRetry();
+        assertThat(violation()).isEmpty();
+        findNothingSince(now(), new Dot(1, 9), new Dot(2, 2));
+
+        assertThat(finding()).contains("a retry undid a later write", new Dot(1, 9).toString());
+    }
+
+    @Test
+    void such_a_retry_is_excused_at_a_node_that_may_not_have_known_the_write() {
+        putBetweenDeleteAndUnansweredRetry();
+        findNothingSince(now(), new Dot(1, 1), new Dot(2, 9));
+
+        assertThat(violation()).isEmpty();
+    }
+
+    @Test
+    void such_a_retry_is_not_blamed_if_another_actor_may_have_made_the_tombstone() {
+        putBetweenDeleteAndUnansweredRetry();
+        findNothingSince(now(), new Dot(1, 9), new Dot(2, 2), new Dot(3, 4));
+
+        assertThat(violation()).isEmpty();
+    }
+
+    @Test
+    void such_a_retry_is_not_blamed_for_the_tombstone_of_another_delete() {
+        Operation.Put later = putBetweenDeleteAndUnansweredRetry();
+        long deletedNanos = now();
+        add(new Operation.Put(
+                "other", true, 0, later, List.of(new Write.Attempt(NODE, 2, true, now(), end(), 0, null))));
+        findNothingSince(deletedNanos, new Dot(1, 9), new Dot(2, 2));
+
+        assertThat(violation()).isEmpty();
+    }
+
+    @Test
+    void a_delete_that_began_after_the_tombstone_does_not_excuse_such_a_retry() {
+        Operation.Put later = putBetweenDeleteAndUnansweredRetry();
+        findNothingSince(now(), new Dot(1, 9), new Dot(2, 2));
+        delete(later);
+
+        assertThat(finding()).contains("a retry undid a later write");
+    }
+
     @Test
     void a_value_that_vanishes_before_its_expiry_is_found() {
         add(new Operation.Put("a", false, 10, null, attempt(written())));
@@ -294,7 +356,11 @@ class ViolationTest {
     }
 
     private PutOutcome written() {
-        Dot dot = new Dot(1, operations.size() + 1L);
+        return written(1);
+    }
+
+    private PutOutcome written(long actor) {
+        Dot dot = new Dot(actor, operations.size() + 1L);
         return new PutOutcome.Written(dot, circumstances.hybridTime(now()), CausalContext.of(dot), NODE, 2, 0, 1, 0);
     }
 
