@@ -23,6 +23,7 @@ import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.runtime.vitals.Absence;
+import dev.gramme.runtime.vitals.Isolation;
 import dev.gramme.runtime.vitals.SystemLanguage;
 import dev.gramme.storage.directory.ClonedDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;
@@ -319,15 +320,12 @@ public class GrammeNode implements LocalNode {
 
     @Override
     public Optional<Rejection> readyObstacle() {
-        NodeParts parts = running().parts;
-        return parts.following
-                .flatMap(FollowLoop::readyObstacle)
-                .or(() -> parts.vitals.unresolvedStart().map(Rejection::new));
+        return running().parts.following.flatMap(FollowLoop::readyObstacle);
     }
 
     @Override
     public Optional<String> isolation() {
-        return running().parts.vitals.isolation();
+        return running().parts.vitals.isolation().map(Isolation::text);
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.security.PlainTraffic;
 import dev.gramme.runtime.settings.SettingsWatch;
+import dev.gramme.runtime.vitals.Isolation;
 import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.NodeStorage;
 import java.util.ArrayList;
@@ -93,11 +94,8 @@ final class ProblemSources {
             problems.add(
                     (text.startsWith(MemberWarnings.DUPLICATE) ? Rule.DUPLICATE_ID : Rule.NODE_PROBLEM).problem(text));
         }
-        vitals.shutOut().map(Rule.NOT_ACCEPTED::problem).ifPresent(problems::add);
         cluster.rejectedPeers().problem().map(Rule.FOREIGN_VOLUME::problem).ifPresent(problems::add);
-        vitals.inboundBlock().map(Rule.INBOUND_BLOCKED::problem).ifPresent(problems::add);
-        vitals.largeMessageBlock().map(Rule.LARGE_MESSAGES_LOST::problem).ifPresent(problems::add);
-        vitals.unresolvedStart().map(Rule.NAME_NOT_RESOLVED::problem).ifPresent(problems::add);
+        vitals.isolation().map(ProblemSources::problemOf).ifPresent(problems::add);
         NodeHealth.ofDisk(storage.status()).ifPresent(problems::add);
         if (!antiEntropy.lostPartitions().isEmpty()) {
             problems.add(Rule.DATA_LOST.problem(AntiEntropy.DATA_LOST));
@@ -126,6 +124,17 @@ final class ProblemSources {
             problems.addAll(Rule.NODE_PROBLEM.problems(whyNoRing(cluster.ring())));
         }
         return problems;
+    }
+
+    private static NodeProblem problemOf(Isolation isolation) {
+        Rule rule = switch (isolation.cause()) {
+            case REFUSAL -> Rule.NOT_ACCEPTED;
+            case INBOUND_BLOCK -> Rule.INBOUND_BLOCKED;
+            case OUTBOUND_BLOCK -> Rule.OUTBOUND_BLOCKED;
+            case LARGE_MESSAGES -> Rule.LARGE_MESSAGES_LOST;
+            case NAMES -> Rule.NAME_NOT_RESOLVED;
+        };
+        return rule.problem(isolation.text());
     }
 
     /** Adds what is worth a look, but fails no health check: an empty directory is also how a disk is replaced. */

@@ -215,9 +215,6 @@ final class InboundConnection extends ByteToMessageDecoder {
             refuseUnreadable(fault);
             return;
         }
-        if (body == null) {
-            counts.receivedPings.increment();
-        }
         context.fireChannelRead(body == null ? frame.retain() : Unpooled.wrappedBuffer(sendWithoutBody));
         body = null;
         if (socket.writeQueueFull()) {

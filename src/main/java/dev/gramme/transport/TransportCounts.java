@@ -21,8 +21,6 @@ public final class TransportCounts {
     public final LongAdder receivedMessages = new LongAdder();
     public final LongAdder receivedBytes = new LongAdder();
 
-    /** Frames without messages. Each peer that reaches this node sends them by its {@link PingSchedule}. */
-    public final LongAdder receivedPings = new LongAdder();
     /** Skipped, because only a newer version understands them. */
     public final LongAdder unsupportedMessages = new LongAdder();
     /** Skipped, because they are damaged although their seal was valid. */

@@ -7,6 +7,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.message.cluster.MemberDescriptor;
+import dev.gramme.protocol.readiness.QuorumAvailability;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;

@@ -9,10 +9,8 @@
  *       fault of another node.
  *   <li>{@code started}: the orchestrator waits. The check waits for the log and for the ring, but not for an operator
  *       to let the node join.
- *   <li>{@code ready}: the load balancer sends requests elsewhere. The death of another node must not fail this check
- *       on healthy ones. After the start it waits for a sloppy quorum (DeCandia et al. 2007, section 4.6) for every
- *       partition, and in a new cluster until all members have compared their empty replicas. A node that has lost its
- *       disk fails it until it is rebuilt, because the orchestrator would otherwise take the next disk away.
+ *   <li>{@code ready}: the load balancer sends requests elsewhere, and a rolling restart waits.
+ *       {@link dev.gramme.protocol.readiness} decides it.
  *   <li>{@code cluster}: operators are alerted. This check fails as soon as a member is down, a disk is full, or a
  *       partition has fewer than N live owners, even if every request still succeeds.
  * </ul>

@@ -34,6 +34,9 @@ public final class MemberWarnings {
     /** Begins the warning about a duplicate. */
     public static final String DUPLICATE = "a second node at ";
 
+    /** Begins every warning about a member whose ring can't be merged with this node's. */
+    public static final String OTHER_RING = "its ring ";
+
     private record Warning(String text, long nanos) {}
 
     private final SortedMap<NodeId, Warning> members = new TreeMap<>();

@@ -36,7 +36,7 @@ public interface LocalNode {
         return Optional.empty();
     }
 
-    /** The cause and the remedy, if the other members refuse this node, or the network cuts it off from them. */
+    /** The cause and the remedy, if this node can't complete a quorum while other members run apart from it. */
     default Optional<String> isolation() {
         return Optional.empty();
     }

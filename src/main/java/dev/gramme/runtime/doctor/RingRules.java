@@ -9,6 +9,7 @@ import dev.gramme.api.cluster.RingHead;
 import dev.gramme.model.ring.Eviction;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.text.Units;
+import dev.gramme.protocol.membership.MemberWarnings;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -23,7 +24,8 @@ final class RingRules {
     static void tooFewMembers(Evidence evidence, Findings findings) {
         RingHead ring = evidence.status().ring();
         int members = ring.members().size();
-        if (members > 0 && members < ring.replicas()) {
+        boolean mayHaveWrongRing = evidence.status().members().stream().anyMatch(RingRules::hasOtherRing);
+        if (members > 0 && members < ring.replicas() && !mayHaveWrongRing) {
             findings.add(
                     List.of(),
                     "The ring has only " + Units.count(members, "member") + " for " + ring.replicas() + " replicas",
@@ -31,6 +33,11 @@ final class RingRules {
                             .withRemedy("Add nodes. If fewer copies are enough, run `gramme cluster replicas " + members
                                     + "` and `gramme cluster commit`."));
         }
+    }
+
+    /** Such a node can't join, and the asked node may be the one that must give up its ring. */
+    private static boolean hasOtherRing(Member member) {
+        return member.problem().startsWith(MemberWarnings.OTHER_RING);
     }
 
     /** A ring of one member is left alone, because it has no place for a second replica. */
@@ -139,10 +146,10 @@ final class RingRules {
             return;
         }
         for (Member member : status.members()) {
-            if (!member.inRing()
-                    && !member.id().equals(status.ring().evicted())
-                    && member.liveness().equals("up")
-                    && !member.standing().equals("leaving-for-restart")) {
+            boolean isOutside =
+                    !member.inRing() && !member.id().equals(status.ring().evicted());
+            boolean isRunning = member.liveness().equals("up") && !AbsenceStatus.hasAnnouncedStop(member);
+            if (isOutside && isRunning && !hasOtherRing(member)) {
                 String ifLeft = member.storedBytes() == 0
                         ? "you can stop it."
                         : "keep it running until it has handed off or deleted its " + Units.bytes(member.storedBytes())

@@ -8,23 +8,13 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.transport.PeerStatus;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * Remembers why each member is away until it is back, and recognises that no member accepts this node. Thread-safe.
- *
- * <p>A refusal is mutual, and does not say which side is misconfigured. A node that has just started takes the blame if
- * nobody accepts it. One that was in service does so only if at least two members, and most, refuse it. So neither dead
- * peers nor a single misconfigured one make a healthy node unready.
- */
+/** Remembers why each member is away until it is back. Thread-safe. */
 public final class Absences {
     private static final int MAX_ERROR_CHARS = 600;
-
-    /** As long as a starting node waits for its peers before it is ready without them. */
-    private static final int STARTING_SAMPLES = 30;
 
     /**
      * A member that stays up for so long after reporting a fatal error did not send that report: a second process has
@@ -42,10 +32,9 @@ public final class Absences {
     /**
      * One second's evidence about a member.
      *
-     * @param hasAnswered whether it has ever answered a probe of this process
      * @param refusal why it and this node refuse each other now; empty if they don't
      */
-    record Sighting(PeerStatus link, long bootId, boolean isUp, boolean hasAnswered, String refusal) {
+    record Sighting(PeerStatus link, long bootId, boolean isUp, String refusal) {
         static Sighting of(MemberState member, PeerStatus link, long bootId) {
             boolean isUp = member.liveness() == Liveness.State.UP;
             String refusal = link.refusal();
@@ -54,7 +43,7 @@ public final class Absences {
             } else if (!isUp && member.problem().startsWith(MemberWarnings.REFUSING)) {
                 refusal = member.problem();
             }
-            return new Sighting(link, bootId, isUp, member.roundTripNanos() > 0, refusal);
+            return new Sighting(link, bootId, isUp, refusal);
         }
     }
 
@@ -102,10 +91,7 @@ public final class Absences {
     }
 
     private final Map<NodeId, History> histories = new HashMap<>();
-    private int unrefusedSamples;
-    private boolean wasInService;
     private volatile Map<String, Absence> latest = Map.of();
-    private volatile Optional<String> shutOut = Optional.empty();
 
     public static Message.FatalError fatalError(String error) {
         return new Message.FatalError(printable(error));
@@ -131,7 +117,7 @@ public final class Absences {
     /**
      * Takes one sample per second of the other members of the ring.
      *
-     * @param rejectionReasons about data directories, which have their own rule for readiness
+     * @param rejectionReasons about data directories
      */
     synchronized void sample(SortedMap<NodeId, Sighting> members, Map<NodeId, String> rejectionReasons) {
         histories.keySet().retainAll(members.keySet());
@@ -145,30 +131,10 @@ public final class Absences {
             }
         });
         latest = absent;
-        shutOut = judge(members);
-    }
-
-    private Optional<String> judge(SortedMap<NodeId, Sighting> members) {
-        SortedMap<NodeId, Sighting> refusing = new TreeMap<>(members);
-        refusing.values().removeIf(member -> member.refusal.isEmpty());
-        boolean isAccepted = members.values().stream()
-                .anyMatch(member -> member.isUp && member.hasAnswered && member.refusal.isEmpty());
-        unrefusedSamples = refusing.isEmpty() ? unrefusedSamples + 1 : 0;
-        wasInService |= isAccepted || unrefusedSamples >= STARTING_SAMPLES;
-        int needed = wasInService ? Math.max(2, members.size() / 2 + 1) : 1;
-        return isAccepted || refusing.size() < needed
-                ? Optional.empty()
-                : Optional.of("this node is not ready, because no other member accepts it; about " + refusing.firstKey()
-                        + ": " + refusing.firstEntry().getValue().refusal);
     }
 
     /** By the member's name. */
     public Map<String, Absence> latest() {
         return latest;
-    }
-
-    /** The cause and the remedy, if no member accepts this node. */
-    public Optional<String> shutOut() {
-        return shutOut;
     }
 }

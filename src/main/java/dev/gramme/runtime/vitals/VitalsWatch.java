@@ -6,6 +6,8 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
+import dev.gramme.protocol.readiness.LinkState;
+import dev.gramme.protocol.readiness.QuorumRule;
 import dev.gramme.rate.RateLimitedLog;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.failures.OperationTally;
@@ -17,7 +19,6 @@ import dev.gramme.transport.PeerStatus;
 import dev.gramme.transport.PeerTransport;
 import dev.gramme.transport.PingSchedule;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -62,7 +64,7 @@ public final class VitalsWatch implements AutoCloseable {
     private final Samples failed = new Samples(Vitals.WINDOW_SECONDS);
     private final Samples slow = new Samples(Vitals.WINDOW_SECONDS);
     private final Map<NodeId, PeerHistory> histories = new HashMap<>();
-    private final InboundBlock inboundBlock = new InboundBlock();
+    private final QuorumRule quorumRule;
     private final LargeMessageBlock largeMessageBlock = new LargeMessageBlock();
     private final UnresolvedStart unresolvedStart;
 
@@ -71,7 +73,7 @@ public final class VitalsWatch implements AutoCloseable {
     private volatile Map<String, List<Long>> restartsOfPeers = Map.of();
     private volatile @Nullable Vitals latest;
     private volatile long sampledNanos = System.nanoTime();
-    private volatile boolean isBlocked;
+    private volatile Optional<Isolation> isolation = Optional.empty();
     private volatile boolean isClosed;
 
     /** @param isAvoided whether requests ask a node last, because it is slow */
@@ -94,6 +96,7 @@ public final class VitalsWatch implements AutoCloseable {
         this.unresolvedStart = unresolvedStart;
         this.machine = machine;
         this.isAvoided = isAvoided;
+        this.quorumRule = new QuorumRule(self, startedNanos);
         sensors.watchErrors("errors in its log", loggedErrors::count);
     }
 
@@ -127,21 +130,6 @@ public final class VitalsWatch implements AutoCloseable {
                 Vitals.Machine.CALM);
     }
 
-    /** The cause and the remedy, if the other members can't connect to this node. */
-    public Optional<String> inboundBlock() {
-        if (!isBlocked || shutOut().isPresent()) {
-            // Members that refuse this node send it nothing either, and that is no fault of the network.
-            return Optional.empty();
-        }
-        return ring.cluster().members().stream()
-                .filter(member -> member.id().equals(self))
-                .findAny()
-                .map(own -> self + " is not ready, because it reaches most other members but hears nothing from them."
-                        + " Allow inbound connections to " + own.bridge() + " in the firewall or network policy, or"
-                        + " correct this address with --advertise. It may also lead to another machine: this one may be"
-                        + " a copy, or a DNS cache may still have its old address");
-    }
-
     public Restarts restarts(boolean followsCrash) {
         return new Restarts(
                 TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startedNanos), followsCrash, restartsOfPeers);
@@ -155,29 +143,14 @@ public final class VitalsWatch implements AutoCloseable {
         return meters.operations().recent(System.nanoTime());
     }
 
-    /** See {@link Absences#shutOut}. */
-    public Optional<String> shutOut() {
-        return absences.shutOut();
-    }
-
-    /** See {@link LargeMessageBlock#problem}. */
-    public Optional<String> largeMessageBlock() {
-        return largeMessageBlock.problem().map(problem -> self + " is not ready, because " + problem);
-    }
-
-    /** See {@link UnresolvedStart#problem}. */
-    public Optional<String> unresolvedStart() {
-        return unresolvedStart.problem().map(problem -> self + " has reached no other member yet, and " + problem);
-    }
-
     /** See {@link DamagedFrames#recent}. */
     public Map<String, DamagedFrames.Count> damagedFrames() {
         return transport.counts().damagedFrames.recent(System.nanoTime());
     }
 
-    /** Any reason for which this node is cut off from running members. */
-    public Optional<String> isolation() {
-        return shutOut().or(this::largeMessageBlock).or(this::inboundBlock);
+    /** Why this node is not ready although other members run; empty if nothing keeps it from them. */
+    public Optional<Isolation> isolation() {
+        return isolation;
     }
 
     private boolean servesWithout(NodeId asker) {
@@ -216,9 +189,9 @@ public final class VitalsWatch implements AutoCloseable {
         Map<NodeId, PeerStatus> members = new HashMap<>(peers);
         members.keySet().retainAll(view.ring().members().keySet());
         checkAbsences(peers, view);
-        checkInbound(members, peers.size(), view, nowNanos);
         checkLargeMessages(members, view, nowNanos);
-        checkNames(members.values());
+        unresolvedStart.sample(members.values());
+        checkQuorums(peers, view, nowNanos);
         latest = sensors.sample(
                 requests(nowNanos),
                 peerViews(peers, view, nowNanos),
@@ -237,19 +210,34 @@ public final class VitalsWatch implements AutoCloseable {
                 members.put(member.id(), Absences.Sighting.of(member, link, view.bootId(member.id())));
             }
         }
-        boolean wasShutOut = shutOut().isPresent();
         absences.sample(members, cluster.rejectedPeers().reasons());
-        if (!wasShutOut) {
-            shutOut().ifPresent(LOG::warn);
-        }
     }
 
-    private void checkNames(Collection<PeerStatus> members) {
-        boolean wasKnown = unresolvedStart().isPresent();
-        unresolvedStart.sample(members);
-        if (!wasKnown) {
-            unresolvedStart().ifPresent(LOG::warn);
+    private void checkQuorums(Map<NodeId, PeerStatus> peers, ClusterView view, long nowNanos) {
+        // Both are found by trying a few links, and hold for all.
+        Optional<Isolation> ofAllLinks = largeMessageBlock
+                .problem()
+                .map(problem -> Isolation.ofLargeMessages(self, problem))
+                .or(() -> unresolvedStart.problem().map(problem -> Isolation.ofNames(self, problem)));
+        Map<NodeId, LinkState> links = new HashMap<>();
+        peers.forEach((id, peer) -> links.put(
+                id,
+                new LinkState(
+                        peer.connected(),
+                        peer.connections(),
+                        peer.roundTripNanos(),
+                        peer.receivedBatches(),
+                        ofAllLinks.isPresent() || !peer.refusal().isEmpty())));
+        ClusterSnapshot cluster = ring.cluster();
+        long pingIntervalNanos = TimeUnit.SECONDS.toNanos(PingSchedule.quietTicks(peers.size()));
+        SortedSet<NodeId> apart = quorumRule.sample(view, cluster, links, pingIntervalNanos, nowNanos);
+        Optional<Isolation> next = apart.isEmpty()
+                ? Optional.empty()
+                : ofAllLinks.or(() -> Optional.of(Isolation.from(apart, self, view, cluster, peers)));
+        if (!next.map(Isolation::cause).equals(isolation.map(Isolation::cause))) {
+            next.map(Isolation::text).ifPresent(LOG::warn);
         }
+        isolation = next;
     }
 
     private void checkLargeMessages(Map<NodeId, PeerStatus> members, ClusterView view, long nowNanos) {
@@ -264,24 +252,8 @@ public final class VitalsWatch implements AutoCloseable {
         var unused = transport
                 .probes()
                 .run(largeMessageBlock.choose(candidates), largeMessageBlock::hasLost)
-                .whenComplete((results, failure) -> probesEnded(failure == null ? results : Map.of()));
-    }
-
-    private void probesEnded(Map<NodeId, LinkProbes.Result> results) {
-        boolean wasBlocked = largeMessageBlock().isPresent();
-        largeMessageBlock.probed(results, System.nanoTime());
-        if (!wasBlocked) {
-            largeMessageBlock().ifPresent(LOG::warn);
-        }
-    }
-
-    private void checkInbound(Map<NodeId, PeerStatus> members, int peers, ClusterView view, long nowNanos) {
-        boolean wasBlocked = isBlocked;
-        long pings = transport.counts().receivedPings.sum();
-        isBlocked = inboundBlock.sample(members, pings, PingSchedule.quietTicks(peers), nowNanos) && view.serves(self);
-        if (!wasBlocked) {
-            inboundBlock().ifPresent(LOG::warn);
-        }
+                .whenComplete((results, failure) ->
+                        largeMessageBlock.probed(failure == null ? results : Map.of(), System.nanoTime()));
     }
 
     private Vitals.Requests requests(long nowNanos) {

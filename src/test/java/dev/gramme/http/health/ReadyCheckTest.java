@@ -18,6 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ReadyCheckTest {
+    private static final long SECOND = 1_000_000_000;
+    private static final long MAX_WAIT_NANOS = 30 * SECOND;
+
     private final ScriptedNode node = new ScriptedNode();
     private final SortedMap<NodeId, Optional<NodeLoad>> reports = new TreeMap<>();
     private final ReadyCheck check =
@@ -55,15 +58,15 @@ class ReadyCheckTest {
     void a_new_node_that_does_not_reach_them_is_ready_after_thirty_seconds() {
         others(Liveness.DOWN);
         assertThat(isReady()).isFalse();
-        node.uptimeNanos(ReadyCheck.MAX_WAIT_NANOS - 1);
+        node.uptimeNanos(MAX_WAIT_NANOS - 1);
         assertThat(isReady()).isFalse();
-        node.uptimeNanos(ReadyCheck.MAX_WAIT_NANOS);
+        node.uptimeNanos(MAX_WAIT_NANOS);
         assertThat(isReady()).isTrue();
     }
 
     @Test
     void a_running_node_is_ready_at_the_first_probe_even_if_all_others_died_before() {
-        node.uptimeNanos(ReadyCheck.MAX_WAIT_NANOS);
+        node.uptimeNanos(MAX_WAIT_NANOS);
         others(Liveness.DOWN);
         assertThat(isReady()).isTrue();
     }
@@ -102,13 +105,29 @@ class ReadyCheckTest {
         assertThat(isReady()).isTrue();
     }
 
-    @Test
-    void empty_nodes_wait_for_a_member_that_may_have_the_data_and_say_what_to_do() {
+    private void startEmptyWithoutN4() {
         node.beginFirstBoot();
         node.partitionsIncomplete(12);
-        reportIncomplete(12, "n2", "n3");
         node.liveness("n4", Liveness.DOWN);
-        node.uptimeNanos(100 * ReadyCheck.MAX_WAIT_NANOS);
+        node.uptimeNanos(100 * MAX_WAIT_NANOS);
+    }
+
+    @Test
+    void nodes_that_all_lack_data_serve_without_a_member_until_it_returns_with_some() {
+        startEmptyWithoutN4();
+        reportIncomplete(12, "n2");
+        assertThat(isReady()).as("n3 has not reported").isFalse();
+        reportIncomplete(12, "n3");
+        assertThat(isReady()).isTrue();
+        node.liveness("n4", Liveness.UP);
+        reportIncomplete(0, "n4");
+        assertThat(isReady()).isFalse();
+    }
+
+    @Test
+    void an_empty_node_waits_for_a_dead_member_and_says_what_to_do_even_if_the_others_have_lost_a_file() {
+        startEmptyWithoutN4();
+        reportIncomplete(1, "n2", "n3");
         assertThat(isReady()).isFalse();
         assertThat(check.call().getData().orElseThrow().get("waitingFor"))
                 .asString()
@@ -116,11 +135,18 @@ class ReadyCheckTest {
     }
 
     @Test
+    void an_empty_node_without_a_quorum_is_never_ready() {
+        startEmptyWithoutN4();
+        others(Liveness.DOWN);
+        assertThat(isReady()).isFalse();
+    }
+
+    @Test
     void a_node_that_has_lost_its_disk_is_ready_only_when_it_is_rebuilt() {
         node.beginFirstBoot();
         node.partitionsIncomplete(12);
         reportIncomplete(0, "n2", "n3", "n4");
-        node.uptimeNanos(100 * ReadyCheck.MAX_WAIT_NANOS);
+        node.uptimeNanos(100 * MAX_WAIT_NANOS);
         assertThat(isReady()).isFalse();
         assertThat(check.call().getData().orElseThrow()).containsKey("rebuild").doesNotContainKey("waitingFor");
         node.partitionsIncomplete(0);
@@ -137,28 +163,28 @@ class ReadyCheckTest {
     @Test
     void a_restarted_node_is_ready_when_it_has_taken_its_hints() {
         assertThat(isReadyWithHints(900, 0)).isFalse();
-        assertThat(isReadyWithHints(400, 5 * ReadyCheck.STALLED_HINTS_NANOS)).isFalse();
-        assertThat(isReadyWithHints(0, 5 * ReadyCheck.STALLED_HINTS_NANOS)).isTrue();
-        assertThat(isReadyWithHints(900, 6 * ReadyCheck.STALLED_HINTS_NANOS)).isTrue();
+        assertThat(isReadyWithHints(400, 5 * SECOND)).isFalse();
+        assertThat(isReadyWithHints(0, 5 * SECOND)).isTrue();
+        assertThat(isReadyWithHints(900, 6 * SECOND)).isTrue();
     }
 
     @Test
     void a_restarted_node_does_not_wait_for_the_hints_of_a_dead_one() {
         assertThat(isReadyWithHints(900, 0)).isFalse();
-        assertThat(isReadyWithHints(950, ReadyCheck.STALLED_HINTS_NANOS)).isTrue();
+        assertThat(isReadyWithHints(950, SECOND)).isTrue();
     }
 
     @Test
     void a_restarted_node_does_not_wait_for_all_hints_of_a_long_outage() {
         assertThat(isReadyWithHints(900, 0)).isFalse();
-        assertThat(isReadyWithHints(800, ReadyCheck.MAX_WAIT_FOR_HINTS_NANOS)).isTrue();
+        assertThat(isReadyWithHints(800, 15 * SECOND)).isTrue();
     }
 
     @Test
     void a_restarted_node_waits_briefly_for_the_report_of_a_live_member() {
         reports.put(new NodeId("n3"), Optional.empty());
         assertThat(isReadyWithHints(0, 0)).isFalse();
-        assertThat(isReadyWithHints(0, 3 * ReadyCheck.STALLED_HINTS_NANOS)).isTrue();
+        assertThat(isReadyWithHints(0, 3 * SECOND)).isTrue();
     }
 
     private boolean isReadyWithHints(long hints, long uptimeNanos) {
@@ -176,7 +202,7 @@ class ReadyCheckTest {
 
     @Test
     void pods_that_the_size_leaves_out_keep_only_a_starting_node_unready() {
-        node.uptimeNanos(ReadyCheck.MAX_WAIT_NANOS);
+        node.uptimeNanos(MAX_WAIT_NANOS);
         node.readyObstacle(Rejection.of("scale up"));
         assertThat(isReady()).isFalse();
         node.readyObstacle(Optional.empty());

@@ -398,7 +398,7 @@ class DoctorIT {
         soon(() -> assertThat(DRILL.ask(sick))
                 .contains("not-accepted", "cluster keys differ")
                 .doesNotContain("is down", "remove"));
-        assertThat(sick.get("/q/health/ready").body()).containsPattern("waitingFor.*no other member accepts it");
+        assertThat(sick.get("/q/health/ready").body()).containsPattern("waitingFor.*is not accepted there");
         assertThat(cluster.nodes()).map(node -> node.status("/q/health/ready")).containsExactly(200, 200, 503);
 
         sick.kill9();

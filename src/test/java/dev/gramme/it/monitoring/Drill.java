@@ -97,7 +97,7 @@ public final class Drill {
 
     private boolean blamesHealthyMember(Finding finding) {
         boolean isEffect =
-                EFFECTS.matcher(finding.rule()).matches() && !finding.rule().equals("inbound-blocked");
+                EFFECTS.matcher(finding.rule()).matches() && !finding.rule().endsWith("bound-blocked");
         if (isEffect
                 || finding.level().equals("info")
                 || BUSY_HOST.matcher(finding.title()).find()) {

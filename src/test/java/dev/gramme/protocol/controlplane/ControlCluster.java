@@ -83,8 +83,7 @@ public final class ControlCluster {
         /** The keys that this process has written to its disk. */
         AccessKeyTable savedKeys;
 
-        @Nullable
-        PersistedTopology savedTopology;
+        public @Nullable PersistedTopology savedTopology;
 
         public SortedMap<NodeId, String> peers = new TreeMap<>();
         public boolean paused;
@@ -326,7 +325,7 @@ public final class ControlCluster {
         at(number).dead = true;
     }
 
-    void cut(int from, int to) {
+    public void cut(int from, int to) {
         cut.add(node(from) + ">" + node(to));
     }
 
@@ -338,7 +337,7 @@ public final class ControlCluster {
         }
     }
 
-    void healLinks() {
+    public void healLinks() {
         cut.clear();
     }
 

@@ -39,6 +39,7 @@ public final class ExaminedCluster {
     long lastHeardMillis = 9_000;
     boolean writable = true;
     boolean inRing = true;
+    String problem = "";
 
     @Nullable
     EvictedMember eviction;
@@ -159,7 +160,7 @@ public final class ExaminedCluster {
                 0,
                 1,
                 version,
-                "",
+                problem,
                 0);
         return new ClusterStatus(
                 "test",

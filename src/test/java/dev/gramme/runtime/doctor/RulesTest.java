@@ -191,6 +191,7 @@ class RulesTest {
             }
             case DISK_DAMAGE,
                     INBOUND_BLOCKED,
+                    OUTBOUND_BLOCKED,
                     NOT_ACCEPTED,
                     DUPLICATE_ID,
                     DISK_ROLLED_BACK,

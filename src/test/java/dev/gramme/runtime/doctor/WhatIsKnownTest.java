@@ -38,6 +38,15 @@ class WhatIsKnownTest {
     }
 
     @Test
+    void a_node_with_another_ring_is_not_taken_to_wait_for_its_join() {
+        cluster.inRing = false;
+        cluster.replicas = 5;
+        assertThat(text()).contains("commit the plan", "gramme cluster replicas 3");
+        cluster.problem = "its ring differs from this node's ring of the same version 1";
+        assertThat(text()).contains("ring differs").doesNotContain("commit");
+    }
+
+    @Test
     void a_silent_member_may_be_cut_off() {
         silenceForLong();
         assertThat(titles()).containsExactly("n2 is down or cut off");

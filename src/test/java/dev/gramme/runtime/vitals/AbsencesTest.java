@@ -14,9 +14,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class AbsencesTest {
-    private static final Sighting UP = new Sighting(link(true, false), 1, true, true, "");
-    private static final Sighting DEAD = new Sighting(link(false, false), 1, false, true, "");
-    private static final Sighting REFUSING = new Sighting(link(false, false), 1, false, true, "wrong key");
+    private static final Sighting UP = new Sighting(link(true, false), 1, true, "");
+    private static final Sighting DEAD = new Sighting(link(false, false), 1, false, "");
+    private static final Sighting REFUSING = new Sighting(link(false, false), 1, false, "wrong key");
     private static final NodeId N2 = new NodeId("n2");
 
     private final Absences absences = new Absences();
@@ -25,8 +25,8 @@ class AbsencesTest {
         return new PeerStatus(new HostAndPort("127.0.0.1", 1), isConnected, 0, "", 0, 0, 0, 0, "", sendsWrongKey);
     }
 
-    /** Returns whether the node is shut out after seeing n2, n3 and so on like this. */
-    private boolean see(int seconds, Sighting... peers) {
+    /** Samples n2, n3 and so on like this. */
+    private void see(int seconds, Sighting... peers) {
         SortedMap<NodeId, Sighting> members = new TreeMap<>();
         for (Sighting peer : peers) {
             members.put(new NodeId("n" + (members.size() + 2)), peer);
@@ -34,29 +34,6 @@ class AbsencesTest {
         for (int i = 0; i < seconds; i++) {
             absences.sample(members, Map.of());
         }
-        return absences.shutOut().isPresent();
-    }
-
-    @Test
-    void a_starting_node_is_shut_out_until_any_member_accepts_it() {
-        assertThat(see(100, REFUSING, DEAD)).isTrue();
-        assertThat(see(1, REFUSING, UP)).isFalse();
-    }
-
-    @Test
-    void a_node_in_service_is_shut_out_only_by_several_members_and_most() {
-        see(1, UP, UP);
-        assertThat(see(100, DEAD, DEAD)).isFalse();
-        assertThat(see(100, REFUSING, DEAD)).isFalse();
-        assertThat(see(100, REFUSING)).isFalse();
-        assertThat(see(100, REFUSING, REFUSING, DEAD, DEAD)).isFalse();
-        assertThat(see(1, REFUSING, REFUSING)).isTrue();
-    }
-
-    @Test
-    void a_node_that_has_become_ready_alone_stays_so_when_a_misconfigured_peer_starts() {
-        see(30, DEAD, DEAD);
-        assertThat(see(100, REFUSING, DEAD)).isFalse();
     }
 
     @Test
@@ -67,7 +44,7 @@ class AbsencesTest {
         see(10_000, DEAD);
         assertThat(absences.latest()).containsEntry("n2", new Absence("the disk failed", "", false));
 
-        see(1, new Sighting(DEAD.link(), 2, false, true, ""));
+        see(1, new Sighting(DEAD.link(), 2, false, ""));
         assertThat(absences.latest()).isEmpty();
     }
 
@@ -102,17 +79,17 @@ class AbsencesTest {
     }
 
     @Test
-    void unauthenticated_batches_explain_an_absence_but_shut_nobody_out() {
-        assertThat(see(1, new Sighting(link(true, true), 1, false, false, ""))).isFalse();
+    void unauthenticated_batches_explain_an_absence() {
+        see(1, new Sighting(link(true, true), 1, false, ""));
         assertThat(absences.latest()).containsEntry("n2", new Absence("", PeerStatus.WRONG_KEY, true));
     }
 
     @Test
     void a_failed_seal_proves_another_key_only_once_no_batch_passes() {
         PeerStatus mixed = new PeerStatus(new HostAndPort("127.0.0.1", 1), true, 0, "", 0, 0, 5, 0, "", true);
-        see(1, new Sighting(mixed, 1, false, true, ""));
+        see(1, new Sighting(mixed, 1, false, ""));
         assertThat(absences.latest()).containsEntry("n2", new Absence("", Absences.SOME_SEALS_FAIL, true));
-        see(10, new Sighting(mixed, 1, false, true, ""));
+        see(10, new Sighting(mixed, 1, false, ""));
         assertThat(absences.latest()).containsEntry("n2", new Absence("", PeerStatus.WRONG_KEY, true));
     }
 
@@ -120,7 +97,7 @@ class AbsencesTest {
     void a_stranger_neither_revives_a_stopped_member_nor_replaces_its_error() {
         see(10, UP);
         absences.stopped(N2, 1, "the disk failed");
-        see(5, new Sighting(link(false, true), 1, false, true, ""));
+        see(5, new Sighting(link(false, true), 1, false, ""));
         assertThat(absences.latest()).containsEntry("n2", new Absence("the disk failed", "", false));
     }
 

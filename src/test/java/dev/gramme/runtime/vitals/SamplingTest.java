@@ -5,20 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.transport.HostAndPort;
 import dev.gramme.transport.PeerStatus;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SamplingTest {
     private static final long SECOND = 1_000_000_000;
-    private static final long FAST = 200_000;
 
     private final Sensors sensors = new Sensors();
 
@@ -29,57 +25,6 @@ class SamplingTest {
 
     private Vitals sample(long second) {
         return sensors.sample(new Vitals.Requests(0, 0, 0), Map.of(), Map.of(), Vitals.Machine.CALM, second * SECOND);
-    }
-
-    private static boolean isEverBlocked(int pingsPerSecond, LongFunction<PeerStatus> bothPeers) {
-        InboundBlock block = new InboundBlock();
-        return LongStream.range(0, 30).anyMatch(second -> {
-            PeerStatus status = bothPeers.apply(second);
-            return block.sample(
-                    Map.of(new NodeId("n2"), status, new NodeId("n3"), status),
-                    second * pingsPerSecond,
-                    1,
-                    second * SECOND);
-        });
-    }
-
-    @Test
-    void a_node_is_blocked_only_if_its_peers_answer_pings_and_send_nothing() {
-        assertThat(isEverBlocked(0, second -> peer(true, FAST, 1, 0))).isTrue();
-        assertThat(isEverBlocked(0, second -> peer(false, 0, 1, 0))).as("dead").isFalse();
-        assertThat(isEverBlocked(0, second -> peer(true, second * SECOND, 1, 0)))
-                .as("frozen")
-                .isFalse();
-        assertThat(isEverBlocked(0, second -> peer(true, FAST, second, 0)))
-                .as("refusing")
-                .isFalse();
-        assertThat(isEverBlocked(0, second -> peer(true, FAST, 1, second)))
-                .as("talking")
-                .isFalse();
-        assertThat(isEverBlocked(2, second -> peer(true, FAST, 1, 0)))
-                .as("idle")
-                .isFalse();
-    }
-
-    /** Each of 99 links is pinged once in 20 seconds, until no more pings arrive at second 100. */
-    private static OptionalLong blockedAmongHundred(boolean areOthersCutOff) {
-        InboundBlock block = new InboundBlock();
-        return LongStream.range(0, 200)
-                .filter(second -> {
-                    Map<NodeId, PeerStatus> members = new HashMap<>();
-                    for (int n = 0; n < 99; n++) {
-                        long unansweredNanos = areOthersCutOff ? (second - 100 - n % 20) * SECOND : 0;
-                        members.put(new NodeId("n" + n), peer(true, Math.max(FAST, unansweredNanos), 1, 0));
-                    }
-                    return block.sample(members, Math.min(second, 100) * 99 / 20, 20, second * SECOND);
-                })
-                .findFirst();
-    }
-
-    @Test
-    void links_that_take_turns_still_tell_a_firewall_from_a_network_partition() {
-        assertThat(blockedAmongHundred(false).orElseThrow()).isBetween(100L, 140L);
-        assertThat(blockedAmongHundred(true)).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
-package dev.gramme.http.health;
+package dev.gramme.protocol.readiness;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
@@ -21,7 +22,7 @@ import java.util.List;
  * @param down members that are down, in order of id
  * @param readOnly members that are up but whose disk takes no writes, in order of id
  */
-record QuorumAvailability(
+public record QuorumAvailability(
         int partitions,
         int unreadable,
         int unwritable,
@@ -31,7 +32,13 @@ record QuorumAvailability(
         List<NodeId> down,
         List<NodeId> readOnly) {
 
-    static QuorumAvailability of(ClusterView view, int r, int w) {
+    /** For the R and W of a bucket that sets none. */
+    public static QuorumAvailability ofDefaults(ClusterView view) {
+        BucketProperties defaults = BucketProperties.defaults("any", view.ring().replicas());
+        return of(view, defaults.r(), defaults.w());
+    }
+
+    public static QuorumAvailability of(ClusterView view, int r, int w) {
         int unreadable = 0;
         int unwritable = 0;
         int ownerless = 0;
@@ -62,7 +69,12 @@ record QuorumAvailability(
         return new QuorumAvailability(partitions, unreadable, unwritable, ownerless, belowN, suspects, down, readOnly);
     }
 
-    static String names(List<NodeId> nodes) {
+    /** Whether every partition has both quorums, and an owner. Fallbacks alone would report existing keys as missing. */
+    boolean isComplete() {
+        return unreadable == 0 && unwritable == 0 && ownerless == 0;
+    }
+
+    public static String names(List<NodeId> nodes) {
         return String.join(",", nodes.stream().map(NodeId::name).toList());
     }
 }

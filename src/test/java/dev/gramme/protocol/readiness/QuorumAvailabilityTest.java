@@ -1,4 +1,4 @@
-package dev.gramme.http.health;
+package dev.gramme.protocol.readiness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
