@@ -54,7 +54,7 @@ public final class SetBucketCommand extends ClientCommand {
             names = "--consistency",
             paramLabel = "KIND",
             description = "strong: conditional writes are atomic, and each request needs a majority of the key's"
-                    + " owners. The bucket must be empty and all members must be up. This can't be undone.")
+                    + " owners. The bucket must be empty, and at most one member may be down. This can't be undone.")
     private @Nullable String consistency;
 
     @Option(

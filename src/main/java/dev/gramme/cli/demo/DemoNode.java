@@ -1,5 +1,7 @@
 package dev.gramme.cli.demo;
 
+import dev.gramme.runtime.settings.Setting;
+import dev.gramme.runtime.settings.Settings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -16,7 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -144,13 +148,27 @@ public final class DemoNode {
                   exit 1
                 fi
                 echo $$ > pid
-                exec%4$s >> log 2>&1 < /dev/null
+                %5$sexec%4$s >> log 2>&1 < /dev/null
                 """;
         Files.writeString(
                 script(),
                 String.format(
-                        Locale.ROOT, template, id, quoted(directory.toString()), quoted(data().toString()), line));
+                        Locale.ROOT,
+                        template,
+                        id,
+                        quoted(directory.toString()),
+                        quoted(data().toString()),
+                        line,
+                        exports(System.getenv())));
         Files.setPosixFilePermissions(script(), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    /** The user may run the script in another shell, and the node must get the same settings there. */
+    static String exports(Map<String, String> environment) {
+        return Stream.concat(Stream.of("GRAMME_CONFIG"), Settings.all().stream().map(Setting::variable))
+                .filter(environment::containsKey)
+                .map(name -> "export " + name + "=" + quoted(environment.getOrDefault(name, "")) + "\n")
+                .collect(Collectors.joining());
     }
 
     private static String quoted(String word) {

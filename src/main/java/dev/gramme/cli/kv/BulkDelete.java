@@ -151,7 +151,9 @@ final class BulkDelete {
 
     private String describe(DeleteStatus status) {
         boolean isOne = status.deleted() == 1;
-        String what = (isOfRecords(status) ? "record" : "key") + (isOne ? "" : "s");
+        // A delete of keys also removes their records, and the status counts both together.
+        String what =
+                isOfRecords(status) ? (isOne ? "record" : "records") : (isOne ? "key or record" : "keys or records");
         String where =
                 named.text() + (isOfRecords(status) ? "/" + LsCommand.text(status.key(), status.keyBase64()) : "");
         return String.format(

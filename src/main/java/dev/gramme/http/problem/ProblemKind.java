@@ -152,8 +152,8 @@ public enum ProblemKind {
     UNAVAILABLE(
             503,
             "Too few nodes can be reached",
-            "Try again soon, or ask for fewer replicas with a lower r or w. /q/health/group/cluster shows which nodes"
-                    + " are down."),
+            "Try again soon. A strong bucket needs a majority of the key's owners; in other buckets, r and w can ask for"
+                    + " fewer replicas. /q/health/group/cluster shows which nodes are down."),
     DATA_LOST(
             503,
             "Data of this partition is lost",

@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,12 @@ class DemoNodeTest {
         assertThatThrownBy(() -> DemoNode.freePort(65_535, List.of(65_535)))
                 .isInstanceOf(UncheckedIOException.class)
                 .hasMessageContaining("65535");
+    }
+
+    @Test
+    void the_start_script_keeps_the_settings_of_the_environment_but_no_client_secret() {
+        assertThat(DemoNode.exports(Map.of("GRAMME_PARTITIONS", "16", "GRAMME_KEY", "secret", "HOME", "/")))
+                .isEqualTo("export GRAMME_PARTITIONS='16'\n");
     }
 
     @Test

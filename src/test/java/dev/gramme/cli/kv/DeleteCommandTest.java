@@ -65,7 +65,7 @@ class DeleteCommandTest {
 
         assertThat(run.status()).isEqualTo(ExitStatus.OK);
         assertThat(run.out()).isEqualTo("Delete all keys of carts that begin with \"a/b\"? [y/N] ");
-        assertThat(run.err()).isEqualTo("done: 1,234 keys of carts were deleted\n");
+        assertThat(run.err()).isEqualTo("done: 1,234 keys or records of carts were deleted\n");
         assertThat(node.uris()).containsExactly("DELETE /v1/kv/carts?prefix=a%2Fb", "GET " + LINK);
     }
 
@@ -103,7 +103,7 @@ class DeleteCommandTest {
         node.answering(status("cancelled"));
         assertThat(Terminal.run("delete", "carts", "--cancel", "abc", "-u", node.url())
                         .out())
-                .isEqualTo("cancelled: 1,234 keys of carts were deleted\n");
+                .isEqualTo("cancelled: 1,234 keys or records of carts were deleted\n");
 
         assertThat(node.uris()).containsExactly("GET " + LINK, "DELETE " + LINK);
     }

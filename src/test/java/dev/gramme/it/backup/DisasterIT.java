@@ -56,8 +56,11 @@ class DisasterIT {
 
     @Test
     void after_the_loss_of_a_cluster_both_apis_work_with_their_old_secrets() throws Exception {
-        String[] page =
-                Files.readString(Path.of("docs/operate/disaster-recovery.md")).split("## After the loss");
+        // The clusters of this test have access keys, but no TLS.
+        String[] page = Files.readString(Path.of("docs/operate/disaster-recovery.md"))
+                .replace("https://n1.example.net:8080 GRAMME_CA=certificates/ca.crt", "http://127.0.0.1:8081")
+                .replace("certificates/first.key", "first.key")
+                .split("## After the loss");
         Path before = Files.createDirectory(directory.resolve("before"));
         try (TestCluster lost = found(before, TestNode.SECRET)) {
             fill(lost.node(1));
