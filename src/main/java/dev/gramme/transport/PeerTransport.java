@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -247,6 +248,11 @@ public final class PeerTransport implements AutoCloseable {
 
     public SortedMap<NodeId, PeerStatus> peers() {
         return peers.status();
+    }
+
+    /** Returns the nodes that are no peers, and have just called with another cluster key. */
+    public Set<NodeId> wrongKeyCallers() {
+        return peers.wrongKeyCallers();
     }
 
     /** Returns the addresses that were {@linkplain #contact contacted} recently. */

@@ -2,6 +2,7 @@ package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +19,7 @@ final class Peers {
     private final NodeId self;
     private final List<TransportLoop> loops;
     private final AtomicInteger assignedLoops = new AtomicInteger();
+    private final WrongKeyCallers wrongKeyCallers = new WrongKeyCallers();
     private volatile SortedMap<NodeId, Peer> current = new TreeMap<>();
     private boolean closed;
 
@@ -94,6 +96,12 @@ final class Peers {
     void wrongKeySeen(NodeId claimedSender) {
         if (get(claimedSender) instanceof Peer peer) {
             peer.wrongKeySeen();
+        } else if (!claimedSender.equals(self)) {
+            wrongKeyCallers.called(claimedSender, System.nanoTime());
         }
+    }
+
+    Set<NodeId> wrongKeyCallers() {
+        return wrongKeyCallers.recent(System.nanoTime());
     }
 }

@@ -213,6 +213,15 @@ class TlsTransportTest {
         Node.soon().until(() -> third.to(first.id).sendsWrongKey());
     }
 
+    @Test
+    void a_caller_with_another_key_is_noticed_although_it_is_no_peer() {
+        Node caller = add(keyed("n1", Node.CLUSTER_KEY));
+        Node alone = add(keyed("n3", Bytes.utf8("the key that a lone node has created")));
+        caller.reaches(alone);
+        caller.transport.send(alone.id, SOME);
+        Node.soon().until(() -> alone.transport.wrongKeyCallers().contains(caller.id));
+    }
+
     private static TransportSettings keyed(String name, Bytes... keys) {
         return Node.bounded(TransportSettings.of(new NodeId(name), new HostAndPort("127.0.0.1", 0), keys), Node.QUICK);
     }

@@ -12,5 +12,8 @@ package dev.gramme.protocol.readiness;
  */
 public record LinkState(
         boolean isConnected, long connections, long roundTripNanos, long receivedBatches, boolean isObstructed) {
+    /** Of a node that this one does not know, and whose calls it refuses. */
+    public static final LinkState REFUSED_CALLER = new LinkState(false, 0, 0, 0, /* isObstructed= */ true);
+
     static final LinkState NONE = new LinkState(false, 0, 0, 0, false);
 }

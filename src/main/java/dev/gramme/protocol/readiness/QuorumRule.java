@@ -7,7 +7,6 @@ import dev.gramme.protocol.controlplane.admin.ClusterSnapshot;
 import dev.gramme.protocol.controlplane.admin.ClusterSnapshot.MemberState;
 import dev.gramme.protocol.membership.MemberWarnings;
 import java.util.Collections;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -43,19 +42,26 @@ public final class QuorumRule {
     /**
      * Takes one sample per second, and returns the nodes to which this one gives way; empty if it may be ready.
      *
+     * @param links also of nodes outside the ring
      * @param pingIntervalNanos the time between two pings of a quiet link
      */
     public SortedSet<NodeId> sample(
             ClusterView view,
             ClusterSnapshot cluster,
-            Map<NodeId, LinkState> links,
+            SortedMap<NodeId, LinkState> links,
             long pingIntervalNanos,
             long nowNanos) {
         Set<NodeId> members = view.topology().requiredMembers();
         Set<NodeId> refused = refusals(view, cluster).keySet();
         SortedSet<NodeId> side = new TreeSet<>(Set.of(self));
-        // A node that has never served may have the wrong ring, so that the real members are outside it.
-        SortedSet<NodeId> apart = new TreeSet<>(hasServed ? Set.of() : refused);
+        SortedSet<NodeId> apart = new TreeSet<>();
+        if (!hasServed) {
+            // This node may have the wrong ring, so that the real members are outside it.
+            apart.addAll(refused);
+            links.keySet().stream()
+                    .filter(id -> links.getOrDefault(id, LinkState.NONE).isObstructed())
+                    .forEach(apart::add);
+        }
         contacts.keySet().retainAll(members);
         for (MemberState member : cluster.members()) {
             NodeId id = member.id();

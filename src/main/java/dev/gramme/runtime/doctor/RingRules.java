@@ -24,7 +24,8 @@ final class RingRules {
     static void tooFewMembers(Evidence evidence, Findings findings) {
         RingHead ring = evidence.status().ring();
         int members = ring.members().size();
-        boolean mayHaveWrongRing = evidence.status().members().stream().anyMatch(RingRules::hasOtherRing);
+        boolean mayHaveWrongRing =
+                findings.has(Rule.NOT_ACCEPTED, evidence.status().seenBy());
         if (members > 0 && members < ring.replicas() && !mayHaveWrongRing) {
             findings.add(
                     List.of(),
@@ -35,7 +36,7 @@ final class RingRules {
         }
     }
 
-    /** Such a node can't join, and the asked node may be the one that must give up its ring. */
+    /** Such a node has staged no join, and can't until one of the two gives up its ring. */
     private static boolean hasOtherRing(Member member) {
         return member.problem().startsWith(MemberWarnings.OTHER_RING);
     }

@@ -17,6 +17,10 @@ import java.util.SortedSet;
  * @param text what was observed, and then the remedy
  */
 public record Isolation(Cause cause, String text) {
+    private static final String UNKNOWN_CALLER = "it calls with another cluster key, and is not in this node's ring. If"
+            + " this node belongs to its cluster, start it on an empty data directory, with the --members or --seeds and"
+            + " the --cluster-key-file of the others. Otherwise correct their addresses";
+
     public enum Cause {
         REFUSAL,
         INBOUND_BLOCK,
@@ -47,6 +51,7 @@ public record Isolation(Cause cause, String text) {
                 refusals.put(id, peer.refusal());
             }
         });
+        apart.stream().filter(id -> !peers.containsKey(id)).forEach(id -> refusals.putIfAbsent(id, UNKNOWN_CALLER));
         refusals.keySet().retainAll(apart);
         if (!refusals.isEmpty()) {
             NodeId first = refusals.firstKey();

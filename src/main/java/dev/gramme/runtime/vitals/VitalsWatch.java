@@ -219,7 +219,8 @@ public final class VitalsWatch implements AutoCloseable {
                 .problem()
                 .map(problem -> Isolation.ofLargeMessages(self, problem))
                 .or(() -> unresolvedStart.problem().map(problem -> Isolation.ofNames(self, problem)));
-        Map<NodeId, LinkState> links = new HashMap<>();
+        SortedMap<NodeId, LinkState> links = new TreeMap<>();
+        transport.wrongKeyCallers().forEach(id -> links.put(id, LinkState.REFUSED_CALLER));
         peers.forEach((id, peer) -> links.put(
                 id,
                 new LinkState(

@@ -72,6 +72,15 @@ class IncidentsTest {
     }
 
     @Test
+    void such_a_founder_is_never_ready_either_if_it_has_created_a_key_of_its_own() {
+        ProbedCluster cluster = twoFounders();
+        cluster.giveOtherKey(3);
+        cluster.planes.startAlone(3);
+        assertThat(cluster.readyAfter(LONG)).containsExactly(1, 2);
+        assertThat(cluster.history).noneMatch(ready -> ready.contains(3));
+    }
+
+    @Test
     void a_node_that_was_ready_alone_gives_way_when_the_real_members_reach_it() {
         ProbedCluster cluster = twoFounders();
         cluster.partition(3);

@@ -34,7 +34,7 @@ final class ProbedCluster {
         final QuorumRule rule;
         final Readiness readiness = new Readiness();
         final boolean isFirstBoot;
-        final Map<NodeId, LinkState> links = new HashMap<>();
+        final SortedMap<NodeId, LinkState> links = new TreeMap<>();
 
         Node(Process process) {
             this.process = process;

@@ -70,6 +70,7 @@ public final class ExaminedCluster {
 
     long purgesBlockedMillis = 3_500_000;
     final List<NodeProblem> problems = new ArrayList<>();
+    final List<NodeProblem> problemsOfOthers = new ArrayList<>();
 
     Vitals.Requests requests = new Vitals.Requests(1_000, 10, 50);
     final OperationTally tally = new OperationTally(new SimpleMeterRegistry());
@@ -260,6 +261,7 @@ public final class ExaminedCluster {
         healthy.pausedShare = pausedShareOfOthers;
         healthy.machine = machineOfOthers;
         healthy.absence = absence;
+        healthy.problems.addAll(problemsOfOthers);
         healthy.secondsSinceRestarts = secondsSinceRestarts;
         SortedMap<String, NodeFacts> facts = new TreeMap<>(Map.of(
                 "n1",

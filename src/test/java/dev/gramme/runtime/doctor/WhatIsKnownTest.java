@@ -40,10 +40,18 @@ class WhatIsKnownTest {
     @Test
     void a_node_with_another_ring_is_not_taken_to_wait_for_its_join() {
         cluster.inRing = false;
-        cluster.replicas = 5;
-        assertThat(text()).contains("commit the plan", "gramme cluster replicas 3");
+        assertThat(text()).contains("commit the plan");
         cluster.problem = "its ring differs from this node's ring of the same version 1";
         assertThat(text()).contains("ring differs").doesNotContain("commit");
+    }
+
+    @Test
+    void a_node_that_is_not_accepted_is_not_advised_to_make_do_with_its_own_ring() {
+        cluster.replicas = 5;
+        cluster.problems.add(Rule.NOT_ACCEPTED.problem("it has no quorum"));
+        assertThat(text()).contains("gramme cluster replicas 3");
+        cluster.problemsOfOthers.addAll(cluster.problems);
+        assertThat(text()).doesNotContain("gramme cluster replicas");
     }
 
     @Test
