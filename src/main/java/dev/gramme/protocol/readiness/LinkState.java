@@ -1,7 +1,7 @@
 package dev.gramme.protocol.readiness;
 
 /**
- * What the transport knows about its link to a member.
+ * The state of the transport's link to another node.
  *
  * @param isConnected whether this node's connection is open, and the other side answers pings
  * @param connections how many connections this node has opened to the member

@@ -69,7 +69,7 @@ public record QuorumAvailability(
         return new QuorumAvailability(partitions, unreadable, unwritable, ownerless, belowN, suspects, down, readOnly);
     }
 
-    /** Whether every partition has both quorums, and an owner. Fallbacks alone would report existing keys as missing. */
+    /** Whether every partition has both quorums, and an owner. Fallbacks alone would miss existing keys. */
     boolean isComplete() {
         return unreadable == 0 && unwritable == 0 && ownerless == 0;
     }

@@ -36,7 +36,7 @@ public final class NewKeyWatch implements AutoCloseable {
         timer = PeriodicTimer.startNow(vertx, INTERVAL_MILLIS, () -> runBlocking(this::poll));
     }
 
-    /** The pool may refuse the task, as when the node is out of threads. The file stays, so a later poll tries again. */
+    /** The pool may refuse the task, as when the node is out of threads. A later poll then tries again. */
     private void runBlocking(Runnable task) {
         vertx.executeBlocking(Executors.callable(task)).onFailure(this::failed);
     }

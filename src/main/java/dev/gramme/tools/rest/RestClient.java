@@ -32,8 +32,9 @@ import org.jspecify.annotations.Nullable;
  * The HTTP client of the commands.
  *
  * <p>Any node can serve any request. If one can't be reached, does not answer in time, or reports that it can't take
- * requests now, the next one is asked. A read does not wait for a {@linkplain SilentNodes frozen} node. Unlike the Java client, a command asks each of its {@link Nodes} only once,
- * unless it knows that the request is idempotent ({@link #sendIdempotent}, {@link #poll}). Thread-safe.
+ * requests now, the next one is asked. A read does not wait for a {@linkplain SilentNodes frozen} node. Unlike the Java
+ * client, a command asks each of its {@link Nodes} only once, unless it knows that the request is idempotent
+ * ({@link #sendIdempotent}, {@link #poll}). Thread-safe.
  */
 public final class RestClient {
     /** The time for an answer to arrive after the deadline of its request. */

@@ -31,7 +31,7 @@ public sealed interface Operation {
     record Value(String text, Dot dot, long time) {}
 
     /**
-     * What the context of a 404 tells about the tombstone or expired value that has won in a last-write-wins bucket.
+     * The tombstone or expired value that has won in a last-write-wins bucket, as the context of a 404 describes it.
      *
      * @param time its hybrid logical time
      */
