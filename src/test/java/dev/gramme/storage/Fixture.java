@@ -119,7 +119,7 @@ public final class Fixture {
     }
 
     /** A key that lies in partition {@code number % partitions}. */
-    static Key key(int number, int partitions) {
+    public static Key key(int number, int partitions) {
         Key key = Key.of("b", "key-" + number);
         for (int i = 1; key.token().partition(partitions) != number % partitions; i++) {
             key = Key.of("b", "key-" + number + "-" + i);

@@ -109,6 +109,23 @@ class WaitingWritesTest {
         assertThat(failure).matches(Disk::isFull);
     }
 
+    /** The old file goes although the checkpoint file still names it, because that frees space. */
+    @Test
+    void a_dropped_partition_gets_no_new_file_that_a_start_would_take_for_the_old_one() {
+        Fixture.markAllComplete(storage);
+        persistNow(storage, set(P, OLD));
+        assertThat(storage.checkpoint()).isTrue();
+        persistNow(storage, new Mutation.DropPartition(P), set(P, NEW));
+        denyLog();
+
+        assertThat(storage.checkpoint()).isFalse();
+
+        assertThat(directory.resolve("partitions/0001.mv")).doesNotExist();
+        crash();
+        assertThat(read(storage, P)).isEqualTo(NEW);
+        assertThat(storage.status().damage()).isEmpty();
+    }
+
     @Test
     void a_shutdown_with_waiting_writes_is_a_crash() {
         persistNow(storage, set(P, OLD));
@@ -121,6 +138,23 @@ class WaitingWritesTest {
 
         assertThat(outcome).isCompletedWithValue(Outcome.BROKEN);
         assertThat(storage.status().keepsActors()).isFalse();
+        assertThat(read(storage, P)).isEqualTo(OLD);
+    }
+
+    /** The last checkpoint comes after the log has closed, so it can't log the file's changes again. */
+    @Test
+    void a_shutdown_keeps_the_segments_that_an_unavailable_file_needs() {
+        storage.engine.checkpointer.stop();
+        disk.opening = name -> name.startsWith("0001") ? new AccessDeniedException(name) : null;
+        persistNow(storage, set(P, OLD));
+        for (int counter = 1; counter <= 12; counter++) {
+            persistNow(storage, set(2, state(counter, Fixture.noise(counter, 300_000))));
+        }
+
+        storage.close();
+        disk.opening = name -> null;
+        open();
+
         assertThat(read(storage, P)).isEqualTo(OLD);
     }
 

@@ -276,11 +276,8 @@ final class Checkpoint {
     }
 
     private boolean appendIfRoom(List<Mutation> mutations) {
-        if (!writer.isWritable() || !log.takesLargeValues() || log.isQueueFull()) {
-            return false;
-        }
-        log.append(LogEntry.of(mutations), outcome -> {});
-        return true;
+        boolean hasRoom = writer.isWritable() && log.takesLargeValues() && !log.isQueueFull();
+        return hasRoom && log.append(LogEntry.of(mutations), outcome -> {});
     }
 
     /** Records that a fully written file needs no segment before {@code nextSegment}. Returns {@code flushed}. */

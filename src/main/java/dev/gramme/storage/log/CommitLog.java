@@ -89,8 +89,8 @@ public final class CommitLog implements AutoCloseable {
         thread.start();
     }
 
-    /** Queues one log entry. If the log is closed, {@code done} hears at once that it is broken. */
-    public void append(LogEntry logEntry, PersistCallback done) {
+    /** Queues one log entry. Returns false if the log is closed; {@code done} has then heard that it is broken. */
+    public boolean append(LogEntry logEntry, PersistCallback done) {
         Entry entry = Entry.of(logEntry, done);
         synchronized (lock) {
             if (!closing) {
@@ -101,10 +101,11 @@ public final class CommitLog implements AutoCloseable {
                 }
                 queue.add(entry);
                 appendedEntries++;
-                return;
+                return true;
             }
         }
         done.persisted(PersistCallback.Outcome.BROKEN);
+        return false;
     }
 
     /** Whether no further write may be admitted. Never blocks. */

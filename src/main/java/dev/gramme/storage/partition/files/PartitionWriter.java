@@ -55,6 +55,11 @@ public final class PartitionWriter {
      */
     public void flush(int partition, IntFunction<Changes> changes) {
         synchronized (open.lock(partition)) {
+            // On a full disk, a dropped partition's file is deleted while the checkpoint file still names it. After a
+            // crash, a new file would then pass for a damaged old one.
+            if (!known.has(partition) && context.checkpointed().mayName(partition)) {
+                context.checkpointed().write();
+            }
             PartitionFile file = files.openNow(partition);
             closeOnFailure(partition, () -> known.revise(partition, revision -> file.flush(changes.apply(revision))));
         }
