@@ -1,48 +1,73 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
-import dev.gramme.protocol.hints.Hints.Hint;
-import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.directory.PowerFailureDisk;
 import dev.gramme.storage.log.PersistCallback.Outcome;
 import dev.gramme.storage.settings.Durability;
-import dev.gramme.storage.settings.StorageSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** The production storage engine on a {@link PowerFailureDisk}. Only one can be open at a time. */
 final class RealEngine implements AutoCloseable {
-    private static final List<Integer> SEGMENT_BYTES = List.of(64 << 10, 512 << 10, 4 << 20);
-    /** So long that at durability {@code interval} only the records that demand it are fsynced. */
-    private static final int INTERVAL_MILLIS = 60_000;
+    /** How a boot ends. */
+    enum End {
+        POWER_FAILURE,
+        /** The operating system still has all that was written. */
+        KILL,
+        SHUTDOWN
+    }
 
-    private final StorageSettings settings;
+    private final Path directory;
+    private final int partitions;
+    private final Durability durability;
     private final Randomness dice;
+    private final Set<EngineFault> active = EnumSet.noneOf(EngineFault.class);
+    private final Set<EngineFault> ofThisBoot = EnumSet.noneOf(EngineFault.class);
     private PowerFailureDisk disk;
+    private EngineLimits limits;
     private NodeStorage storage;
+    private boolean isDoomed;
 
     RealEngine(Path directory, int partitions, Durability durability, Randomness dice) {
-        StorageSettings ofRing = Fixture.with(Fixture.settings(directory), "test", "n1", partitions, 3);
-        this.settings = Fixture.segments(ofRing, dice.pick(SEGMENT_BYTES), /* cacheBytes= */ 256 << 10)
-                .withDurability(durability, INTERVAL_MILLIS);
+        this.directory = directory;
+        this.partitions = partitions;
+        this.durability = durability;
         this.dice = dice;
         this.disk = new PowerFailureDisk(dice.next());
-        this.storage = NodeStorage.open(settings, disk);
+        this.limits = EngineLimits.draw(directory, partitions, durability, dice);
+        this.storage = open();
         IncompletePartitions marks = storage.incompletePartitions();
         incomplete().forEach(partition -> marks.markComplete(partition, marks.lossOf(partition), 1));
-        checkpoint();
+        if (!storage.checkpoint()) {
+            throw new IllegalStateException("the first checkpoint has failed: " + storage.status());
+        }
+    }
+
+    private NodeStorage open() {
+        disk.maxOpenFiles = limits.maxOpenFiles();
+        NodeStorage opened = NodeStorage.open(limits.settings(), disk);
+        Fixture.reuseYoungPages(opened);
+        return opened;
+    }
+
+    NodeStorage storage() {
+        return storage;
+    }
+
+    int partitions() {
+        return partitions;
     }
 
     CompletableFuture<Outcome> persist(List<Mutation> record) {
@@ -51,108 +76,137 @@ final class RealEngine implements AutoCloseable {
         return outcome;
     }
 
-    void checkpoint() {
-        if (!storage.checkpoint()) {
-            throw new IllegalStateException("a checkpoint has failed: " + storage.status());
+    /** Waits for the log's answer, unless a fault may keep it from giving one. */
+    void await(CompletableFuture<Outcome> outcome) {
+        boolean mayWaitForRoom = ofThisBoot.stream().anyMatch(EngineFault::blocksLog);
+        // An fsync overrides a pause of the log, and makes it try a full disk at once.
+        if ((mayWaitForRoom && !storage.status().writable())
+                || limits.settings().mustPauseLog(storage.status().unflushedBytes())) {
+            Fixture.fsyncLog(storage);
+        }
+        if (active.stream().noneMatch(EngineFault::blocksLog)) {
+            Fixture.await(outcome);
         }
     }
 
-    /** Runs a checkpoint or a compaction. {@code meanwhile} runs before the fsync of each file, and must not wait. */
-    void maintain(Runnable meanwhile) {
+    /**
+     * Runs a checkpoint or a compaction. {@code meanwhile} runs before the fsync of each file, and must not wait.
+     *
+     * @return whether a checkpoint has succeeded, so that all earlier records are durable
+     */
+    boolean maintain(Runnable meanwhile) {
         Thread caller = Thread.currentThread();
+        var fault = disk.fsyncing;
+        AtomicBoolean isWriting = new AtomicBoolean();
         disk.fsyncing = name -> {
-            if (Thread.currentThread().equals(caller) && name.endsWith(".mv")) {
+            // A write may open a file, and fsync that. No other write must overtake it then.
+            if (Thread.currentThread().equals(caller) && name.endsWith(".mv") && !isWriting.getAndSet(true)) {
                 meanwhile.run();
+                isWriting.set(false);
             }
-            return null;
+            return fault.apply(name);
         };
         try {
-            switch (dice.below(5)) {
-                case 0 -> Fixture.partialCheckpoint(storage);
-                case 1 -> Fixture.compact(storage);
-                default -> storage.checkpoint();
-            }
-        } catch (IOException | RuntimeException failure) {
-            if (hasPower()) {
+            return switch (dice.below(5)) {
+                case 0, 1 -> Fixture.partialCheckpoint(storage);
+                case 2, 3 -> storage.checkpoint();
+                default -> {
+                    Fixture.compact(storage);
+                    yield false;
+                }
+            };
+        } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+            if (isHealthy()) {
                 throw new IllegalStateException("maintenance has failed on a healthy disk", failure);
             }
+            return false;
         } finally {
-            disk.fsyncing = name -> null;
+            disk.fsyncing = fault;
         }
+    }
+
+    void begin(EngineFault fault, Predicate<String> isAffected) {
+        active.add(fault);
+        ofThisBoot.add(fault);
+        fault.begin(disk, isAffected, dice);
+    }
+
+    void end(EngineFault fault) {
+        active.remove(fault);
+        fault.end(disk);
+    }
+
+    Set<EngineFault> activeFaults() {
+        return EnumSet.copyOf(active);
+    }
+
+    /** Whether this boot has had no fault, and no power failure is on its way. */
+    boolean isHealthy() {
+        return ofThisBoot.isEmpty() && !isDoomed;
+    }
+
+    /** The engine retries a file with a read error only after a while, so the end of that fault is not enough. */
+    boolean mayFailReads() {
+        return isDoomed
+                || active.stream().anyMatch(EngineFault::failsReads)
+                || ofThisBoot.contains(EngineFault.READ_ERRORS)
+                || ofThisBoot.contains(EngineFault.FAILED_FSYNC);
     }
 
     void losePowerAfter(int diskOperations) {
+        isDoomed = true;
         disk.left.accumulateAndGet(diskOperations, Math::min);
     }
 
-    void cutPower() {
-        disk.left.set(-1);
+    boolean isRunning() {
+        return disk.left.get() >= 0 && storage.status().logFailure().isEmpty();
     }
 
-    boolean hasPower() {
-        return disk.left.get() >= 0;
-    }
-
-    /** Loses what a power failure may lose, and recovers. */
-    void restart() throws IOException {
-        close();
-        disk.failPower(settings.directory());
-        disk = new PowerFailureDisk(dice.next());
-        storage = NodeStorage.open(settings, disk);
-        Fixture.reuseYoungPages(storage);
-    }
-
-    /** Returns the damage that the engine reports. A power failure must cause none. */
-    List<String> damage() {
-        List<String> damage = new ArrayList<>(storage.status().damage());
-        incomplete().forEach(partition -> damage.add("partition " + partition + " is incomplete"));
-        return damage;
+    /** Returns the damage that the engine reports, and a failure without a cause. No fault here explains either. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>(storage.status().damage());
+        incomplete().forEach(partition -> problems.add("partition " + partition + " is incomplete"));
+        String failure = storage.status().logFailure();
+        if (!failure.isEmpty() && !isDoomed && !ofThisBoot.contains(EngineFault.FAILED_FSYNC)) {
+            problems.add("the engine has stopped: " + failure);
+        }
+        return problems;
     }
 
     private List<Integer> incomplete() {
-        return IntStream.range(0, settings.partitions())
+        return IntStream.range(0, partitions)
                 .filter(storage.incompletePartitions()::isIncomplete)
                 .boxed()
                 .toList();
     }
 
-    /** Reads everything through the ports that a node uses. */
-    DiskContents read() {
-        DiskContents contents = new DiskContents();
-        ReplicaStore store = storage.store();
-        for (int partition = 0; partition < settings.partitions(); partition++) {
-            contents.apply(new Mutation.Purge(partition, store.purgedFence(partition), List.of()));
-            contents.apply(new Mutation.PromiseFence(partition, store.promisedFence(partition), true));
-            contents.apply(new Mutation.PromiseFence(partition, store.restoreFence(partition), false));
-            readStates(partition, contents);
-            for (NodeId owner : storage.hints().counts().keySet()) {
-                for (Hint hint : storage.hints().first(owner, partition, Integer.MAX_VALUE)) {
-                    contents.apply(new Mutation.SetHint(partition, hint.key(), owner, hint.state()));
-                }
-            }
-            for (Key entry : storage.outboxStore().list(partition, null, Integer.MAX_VALUE)) {
-                VersionSet update = Objects.requireNonNull(storage.outboxStore().read(partition, entry));
-                contents.apply(new Mutation.SetPendingUpdate(partition, entry, update));
-            }
+    /** Ends this boot and its faults, and begins one with other limits. */
+    void restart(End end) throws IOException {
+        if (end == End.SHUTDOWN) {
+            storage.close();
+        } else {
+            close();
         }
-        return contents;
-    }
-
-    private void readStates(int partition, DiskContents contents) {
-        Key after = null;
-        ReplicaStore.Page page;
-        do {
-            page = storage.store().scan(partition, after, 1 << 20);
-            for (ReplicaStore.Entry entry : page.entries()) {
-                after = entry.key();
-                contents.apply(new Mutation.SetState(partition, after, entry.state()));
-            }
-        } while (!page.complete());
+        activeFaults().forEach(this::end);
+        ofThisBoot.clear();
+        isDoomed = false;
+        disk.left.set(Long.MAX_VALUE);
+        if (end != End.KILL) {
+            disk.failPower(directory);
+            disk = new PowerFailureDisk(dice.next());
+        }
+        limits = EngineLimits.draw(directory, partitions, durability, dice);
+        storage = open();
     }
 
     @Override
     public void close() {
-        cutPower();
+        disk.left.set(-1);
         storage.crash();
+    }
+
+    @Override
+    public String toString() {
+        return limits + " after " + ofThisBoot;
     }
 }
