@@ -17,7 +17,7 @@ public enum Feature {
     FEW_CLIENTS,
     /** No backups are scheduled during the faults. This saves CPU time. */
     NO_BACKUPS,
-    /** After the run, one node's writes are applied to the real storage engine, whose power fails. */
+    /** After the run, some nodes' writes are applied to the real storage engine, with small limits and faults. */
     REAL_STORAGE,
     /** Queues are so short that nodes refuse requests as overloaded. */
     TINY_QUEUES,

@@ -38,7 +38,7 @@ public final class Swarm {
             Map.entry(Feature.FEW_PARTITIONS, 0.8),
             Map.entry(Feature.TINY_QUEUES, 0.04),
             Map.entry(Feature.IDLE_DAY, 0.15),
-            Map.entry(Feature.REAL_STORAGE, 0.05),
+            Map.entry(Feature.REAL_STORAGE, 0.1),
             Map.entry(Feature.FEW_CLIENTS, 0.0),
             Map.entry(Feature.NO_BACKUPS, 0.0));
 
