@@ -40,7 +40,7 @@
  *
  * <p><b>Limits.</b> {@link StorageMemory} divides the heap. When four segments' worth of states wait for a
  * checkpoint, the log pauses, so acknowledgements slow down and its queue fills. The store then admits no further
- * writes. What it has admitted is never refused: it waits for the log, or the node stops.
+ * writes. An admitted write is never refused: it waits for the log, or the node stops.
  *
  * <p><b>Space.</b> The {@link dev.gramme.storage.space.DiskBudget} admits values only while their flush, a rewrite of
  * the largest file and a reserve still fit. A full node therefore still starts, reads, deletes, shrinks and hands its

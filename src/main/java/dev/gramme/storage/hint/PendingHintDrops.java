@@ -19,7 +19,7 @@ public final class PendingHintDrops {
         this.byPartition = new AtomicIntegerArray(partitions);
     }
 
-    /** Counts a drop in each of these partitions. Returns the callback for their log entry, which calls {@code done}. */
+    /** Counts a drop in each of these partitions. Returns their log entry's callback, which calls {@code done}. */
     public PersistCallback add(int[] partitions, PersistCallback done) {
         count(partitions, 1);
         return outcome -> {

@@ -68,6 +68,24 @@ class PartitionCleanupTest {
     }
 
     @Test
+    void a_drop_waits_for_the_end_of_a_ring_change() {
+        settleRing(2);
+        beginRingChange(OTHER);
+        pass(2 * PartitionCleanup.RETRY_MILLIS);
+        assertEquals(0, disk.drops);
+        settleRing(2);
+        tickAndDrop();
+    }
+
+    @Test
+    void a_node_that_gains_the_partition_in_the_meantime_keeps_it() {
+        settleRing(2);
+        cleanup.topologyChanged(Topologies.settled(ring(3, SELF)));
+        pass(2 * PartitionCleanup.RETRY_MILLIS);
+        assertTrue(disk.holds);
+    }
+
+    @Test
     void writes_that_the_owners_lack_outlast_a_transfer_whose_change_is_cancelled() {
         cleanup.topologyChanged(Topologies.of(++epoch, ring(1, SELF), null, null, false, new BitSet()));
         disk.losses.hasRejoined = true;

@@ -26,7 +26,7 @@ final class EngineBoot {
         this.visible = start.copy();
     }
 
-    /** What readers must see now. */
+    /** Returns the contents that readers must see now. */
     DiskContents visible() {
         return visible;
     }

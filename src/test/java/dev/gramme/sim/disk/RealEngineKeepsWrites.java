@@ -17,7 +17,7 @@ import java.util.logging.Logger;
 import java.util.stream.Stream;
 
 /**
- * Applies some nodes' {@link StoreRecording}s to the {@link RealEngine}, with drawn {@linkplain EngineLimits limits} and
+ * Applies {@link StoreRecording}s to the {@link RealEngine}, with drawn {@linkplain EngineLimits limits} and
  * {@linkplain EngineFault faults}, and ends its process again and again, also during checkpoints and compactions. The
  * engine must do what {@link SimDisk} assumes: readers see all records, and a restart finds a prefix of them that
  * includes all acknowledged ones.
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * its own, so a seed repeats the records, but not the exact moments of the failures.
  */
 public final class RealEngineKeepsWrites {
-    /** What happens between two records, with how often it does in an average run that has it. */
+    /** An event between two records, with its count in an average run that has it. */
     private enum Event {
         MAINTENANCE(40),
         COMPARISON(20),
@@ -183,7 +183,7 @@ public final class RealEngineKeepsWrites {
         }
     }
 
-    /** What a fault has done to the disk shows only if a checkpoint meets it, and no later one mends that. */
+    /** A fault does harm only if a checkpoint meets it, and the process ends before a later one repairs that. */
     private void end(EngineFault fault) throws IOException {
         run.maintain();
         run.compareReads(victim);
