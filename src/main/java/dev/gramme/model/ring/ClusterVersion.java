@@ -30,6 +30,11 @@ public enum ClusterVersion {
         return this == V1_0;
     }
 
+    /** Whether a node with this version may store forms that a member of a cluster with the other can't read. */
+    public boolean isAheadOf(ClusterVersion other) {
+        return hasRisen() && other.allowsPreviousRelease();
+    }
+
     public ClusterVersion max(ClusterVersion other) {
         return compareTo(other) >= 0 ? this : other;
     }

@@ -158,11 +158,7 @@ public final class Ring {
         return Objects.equals(other, eviction) ? this : new Ring(version, replicas, members, owners, other);
     }
 
-    /**
-     * Whether this is the first ring of a cluster that one node has founded alone. Such a node may have lost its disk,
-     * and may yet turn out to be a member of another cluster. So its cluster id does not spread, and it may give this
-     * ring up for one that lists it.
-     */
+    /** Whether this is the first ring of a cluster that one node has founded alone. */
     public boolean isOfLoneFounder() {
         return version == 1 && members.size() == 1;
     }

@@ -272,8 +272,12 @@ final class ControlMessageHandler implements MembershipEffects {
         if (step != MemberAdmission.Step.MERGE && sync.identityReport() != null) {
             discovery.memberHeard(sender.id());
         }
-        if (step == MemberAdmission.Step.ANSWER || step == MemberAdmission.Step.ANSWER_LAST) {
-            int replies = step == MemberAdmission.Step.ANSWER ? SYNC_REPLIES : 0;
+        if (step == MemberAdmission.Step.YIELD) {
+            ring.giveUpRing();
+            tables.forgetOwnKeyChanges();
+        }
+        if (step != MemberAdmission.Step.MERGE && step != MemberAdmission.Step.IGNORE) {
+            int replies = step == MemberAdmission.Step.ANSWER_LAST ? 0 : SYNC_REPLIES;
             Message.Sync answer = tables.introduction(sender.id(), /* withAllMembers= */ false, replies)
                     .withIdentityReport(admission.identityReportFor(sender));
             // The sender is not admitted, so the transport may not know it, or may know another address or format under
@@ -310,7 +314,7 @@ final class ControlMessageHandler implements MembershipEffects {
 
     private Optional<Rejection> rejectionOfVersion(MemberDescriptor sender) {
         return CompatibilityCheck.rejectionOfVersion(
-                sender, clusterId.mayYieldTo(sender) ? ClusterVersion.V0_9 : clusterVersion());
+                sender, clusterId.mayHaveReplaced(sender) ? ClusterVersion.V0_9 : clusterVersion());
     }
 
     private static @Nullable MemberDescriptor descriptorOf(NodeId id, Gossip gossip) {

@@ -153,12 +153,8 @@ final class MetadataSync {
         // The join is checked again, because answered() ends it if the sender has a ring.
         if (theirs != null && !clusterJoin.isInProgress()) {
             mergeRing(from, sync, theirs, now);
-            // This node ran alone, or lost its disk, and now takes a cluster's ring. Discard the access-key changes
-            // that it made meanwhile, or gossip would spread them to that cluster.
             if (joins || ring.hasLostItsRing()) {
-                accessKeys.forgetOwnChanges();
-                keyAgreement.forget();
-                accessKeysFrom.clear();
+                forgetOwnKeyChanges();
             }
         } else if (gossip.ringHash() == ring.tableHash()) {
             // The sender has the same ring table. If that is empty, both are new, and the first ring may be made now.
@@ -195,6 +191,16 @@ final class MetadataSync {
         }
         noteIfSameBucketsAndKeys(from, gossip);
         return answers;
+    }
+
+    /**
+     * This node ran alone, or lost its disk, and now takes a cluster's ring. Discards the changes of access keys that
+     * it has made meanwhile, or gossip would spread them to that cluster.
+     */
+    void forgetOwnKeyChanges() {
+        accessKeys.forgetOwnChanges();
+        keyAgreement.forget();
+        accessKeysFrom.clear();
     }
 
     /**

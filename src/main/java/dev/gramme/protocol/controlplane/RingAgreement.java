@@ -71,7 +71,6 @@ public final class RingAgreement {
     private final RingAdoption adoption;
     private final RingOperations operations;
 
-    private final boolean isFirstBoot;
     private ClusterIdentity identity;
     private SortedMap<NodeId, MemberDescriptor> descriptors = new TreeMap<>();
     /** The addresses of the other members, which are stored with the ring so that a restarted node finds them. */
@@ -100,7 +99,6 @@ public final class RingAgreement {
             Supplier<Catalogue> buckets,
             TransitionRules rules) {
         this.settings = settings;
-        this.isFirstBoot = persisted == null;
         Ring noRing = Ring.empty(settings.partitions(), settings.replicas());
         this.transition = new RingTransition(settings.self(), settings.loops(), noRing, rules);
         this.bridges = persisted == null ? settings.bridges() : persisted.bridges();
@@ -233,9 +231,9 @@ public final class RingAgreement {
         return persister.error();
     }
 
-    /** Whether this process started without a ring on its disk. */
-    public boolean isFirstBoot() {
-        return isFirstBoot;
+    /** Whether this node has a cluster's first ring, and knows of no proposal to change it, not even a withdrawn one. */
+    public boolean isFirstRingUnchanged() {
+        return transition.settled().version() == 1 && transition.proposal() == null;
     }
 
     /** The cluster id on the disk; 0 if there is none. */
@@ -292,11 +290,6 @@ public final class RingAgreement {
     private void adoptWithoutMemory(Ring theirs, @Nullable Proposal inProgress, boolean isForgotten) {
         if (transition.settled().version() == 0) {
             ringBootstrap.adopted(theirs);
-        }
-        if (transition.settled().isOfLoneFounder()) {
-            // This node found its disk empty and founded a cluster alone, with a new id. It now turns out to belong to
-            // an existing cluster, whose members would refuse that id. Drop it, and learn theirs.
-            identity = identity.withId(0);
         }
         settle(theirs);
         if (inProgress != null) {
@@ -407,7 +400,6 @@ public final class RingAgreement {
     /** Must be called whenever a member's descriptor changes; this node's own is among them. */
     public void membersChanged(SortedMap<NodeId, MemberDescriptor> known) {
         descriptors = Collections.unmodifiableSortedMap(new TreeMap<>(known));
-        adoption.membersChanged(descriptors);
         adoptFirst(ringBootstrap.membersChanged(descriptors));
         bridges = RingGossip.bridges(transition.topology().membersAndEvicted(), settings.self(), descriptors, bridges);
         advance();
@@ -461,8 +453,8 @@ public final class RingAgreement {
     }
 
     /**
-     * Forgets the ring, so that this node, which is alone in it and empty, can join another cluster. Should a client
-     * have written something in the last moment, it is handed to its new owners before it is dropped.
+     * Forgets the ring, so that this node, which is empty, can take that of another cluster. Should a client have
+     * written something in the last moment, it is handed to its new owners before it is dropped.
      */
     public void giveUpRing() {
         settle(Ring.empty(settings.partitions(), settings.replicas()));

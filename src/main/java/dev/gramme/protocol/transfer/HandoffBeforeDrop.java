@@ -14,10 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Hands the data of a partition to its owners before this node drops it, if they may lack some of it.
  *
  * <p>After an ordinary change of the ring they have received everything, and there is nothing to do. But that is not
- * certain for an incomplete partition, as all are on a new disk. For example, a node that lost its disk founded its
- * cluster again and accepted writes alone. When it hears of the other members, they have none of these writes. So its
- * states become hints for all owners, a page at a time. The next page follows when the owners that are up have received
- * the last one.
+ * certain for an incomplete partition. For example, a node was removed by force, and had the only copies of some
+ * writes. So its states become hints for all owners, a page at a time. The next page follows when the owners that are
+ * up have received the last one.
  */
 final class HandoffBeforeDrop {
     static final Knob PAGE_BYTES = new Knob("page of a handoff", 64 << 10, 256);

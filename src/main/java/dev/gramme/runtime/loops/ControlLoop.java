@@ -342,6 +342,11 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     }
 
     private void handle(ControlEvent event) {
+        // These events can make an empty node give up its ring, so a size from the last second will not do.
+        if (event instanceof ControlEvent.Administer
+                || (event instanceof ControlEvent.Received arrived && arrived.message() instanceof Message.Sync)) {
+            reportStoredBytes();
+        }
         List<ControlEffect> effects = plane.handle(event, NodeClock.machine());
         environment.publishTime(plane.time());
         for (ControlEffect effect : effects) {

@@ -105,8 +105,12 @@ abstract class EvictionFixture {
     }
 
     ClusterCommandOutcome ask(ClusterCommand command) {
-        cluster.at(2).handle(new ControlEvent.Administer(1, command));
-        return Objects.requireNonNull(cluster.at(2).answer());
+        return askAt(2, command);
+    }
+
+    ClusterCommandOutcome askAt(int number, ClusterCommand command) {
+        cluster.at(number).handle(new ControlEvent.Administer(1, command));
+        return Objects.requireNonNull(cluster.at(number).answer());
     }
 
     /** Returns the refusal; empty if there is none. A new weight is 200. */
@@ -115,8 +119,14 @@ abstract class EvictionFixture {
     }
 
     RingPlan commit() {
-        RingPlan plan = Objects.requireNonNull(ask(new ClusterCommand.Plan()).plan());
-        assertThat(ask(new ClusterCommand.Commit(plan.id())).refusal()).isEmpty();
+        return commitAt(2);
+    }
+
+    RingPlan commitAt(int number) {
+        ClusterCommandOutcome planned = askAt(number, new ClusterCommand.Plan());
+        RingPlan plan = Objects.requireNonNull(planned.plan(), planned.refusal());
+        assertThat(askAt(number, new ClusterCommand.Commit(plan.id())).refusal())
+                .isEmpty();
         run(3);
         return plan;
     }

@@ -257,14 +257,6 @@ class RingLostWithDiskTest {
     }
 
     @Test
-    void a_wiped_first_node_recognises_that_others_knew_its_ring_before() {
-        RingAgreement wiped = firstOfAll();
-        wiped.membersChanged(descriptors(1));
-        wiped.merge(new RingSnapshot(alone, proposal(alone, 3), List.of()), 0, N2);
-        assertTrue(topologyToPersist(wiped).incompleteBefore() > 0);
-    }
-
-    @Test
     void a_new_first_node_marks_no_loss_when_others_join() {
         RingAgreement first = firstOfAll();
         first.membersChanged(descriptors(0));
@@ -321,6 +313,8 @@ class RingLostWithDiskTest {
     @Test
     void a_wiped_node_ends_the_transition_if_the_other_member_is_gone() {
         RingAgreement wiped = firstOfAll();
+        wiped.giveUpRing();
+        persist(wiped, topologyToPersist(wiped));
         wiped.membersChanged(descriptors(1));
         wiped.merge(new RingSnapshot(alone, proposal(alone, 2), List.of()), 0, N2);
         persist(wiped, topologyToPersist(wiped));

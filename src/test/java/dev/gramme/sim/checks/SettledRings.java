@@ -47,7 +47,8 @@ public final class SettledRings extends LiveChecker {
     /** Records that a node replaces one topology by the next. */
     public void published(SimNode node, Topology before, Topology next) {
         Ring ring = next.settled();
-        if (ring.version() < before.settled().version()) {
+        boolean hasYielded = ring.version() == 0 && before.settled().version() == 1 && before.proposal() == null;
+        if (ring.version() < before.settled().version() && !hasYielded) {
             addFinding(node.id() + " returned from ring " + before.settled().version() + " to " + ring.version());
         }
         if (before.proposal() instanceof Proposal earlier

@@ -114,7 +114,7 @@ public final class NodeProcess {
     private final long startedNanos;
     private final long timerStepNanos;
     private final boolean hasSeeds;
-    private final boolean isFirstBoot;
+    private int sizeOfLoneFounder;
     private final EffectRunner effectRunner;
     private final ChangeStreams streams;
     private final @Nullable SlowReads slowReads;
@@ -143,7 +143,6 @@ public final class NodeProcess {
                 ? 20 * Timeline.MILLI - Math.floorMod(bootId, Timeline.MILLI)
                 : 1;
         this.hasSeeds = hasSeeds;
-        this.isFirstBoot = node.topologyFile().content() == null;
         this.requests = new ClientRequests(this, cluster);
         this.address = node.address();
         this.hasMoved = isKnownElsewhere(node);
@@ -238,11 +237,6 @@ public final class NodeProcess {
 
     void end() {
         ended = true;
-    }
-
-    /** Whether this process started without a ring on its disk. */
-    public boolean isFirstBoot() {
-        return isFirstBoot;
     }
 
     public long startedNanos() {
@@ -633,9 +627,22 @@ public final class NodeProcess {
                         }));
     }
 
+    /** The runtime reports the size before each sync. A lone founder acts on it, so it is simulated for that node. */
+    private void reportSizeOfLoneFounder(Event next) {
+        if (next instanceof ControlEvent.Received received && received.message() instanceof Message.Sync) {
+            boolean isAlone = topology().latest().isOfLoneFounder();
+            int size = isAlone ? node.disk().visible().partitionsWithStates().size() : 0;
+            if (size != sizeOfLoneFounder) {
+                sizeOfLoneFounder = size;
+                handle(CONTROL, new ControlEvent.StoredBytesChanged(size));
+            }
+        }
+    }
+
     private void handle(int loop, Event arrived) {
         Event handled = cluster.tampering().event(node.id(), arrived);
         if (loop == CONTROL) {
+            reportSizeOfLoneFounder(arrived);
             carryOut(
                     loop,
                     arrived,

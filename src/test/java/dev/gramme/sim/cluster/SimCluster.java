@@ -14,6 +14,7 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.controlplane.ControlPlane;
 import dev.gramme.protocol.controlplane.ControlSettings;
 import dev.gramme.protocol.core.Effect;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.DataPlaneSettings;
@@ -438,21 +439,21 @@ public final class SimCluster {
     }
 
     /**
-     * Returns whether this process is a wiped founder that has founded its cluster a second time and not heard from the
-     * others yet. Nothing on its disk tells it about them, so its reads may miss their writes.
+     * Returns whether this process is a wiped founder that has founded its cluster a second time, and has not given
+     * that up. Nothing on its disk tells it about them, so its reads may miss their writes.
      */
     public boolean hasFoundedAgain(NodeProcess process) {
         return process.topology().latest().members().size() == 1
                 && (rings.settled().members().size() > 1 || isMemberElsewhere(process.node()));
     }
 
-    /** Returns whether another node has this one in a ring of several members. */
+    /** Returns whether another node has begun to change a first ring that this one has made with an earlier disk. */
     private boolean isMemberElsewhere(NodeId founder) {
         return nodes().stream()
-                .map(SimNode::process)
-                .anyMatch(other -> other != null
-                        && other.topology().latest().members().size() > 1
-                        && other.topology().latest().members().containsKey(founder));
+                .anyMatch(other -> other.topologyFile().content() instanceof PersistedTopology saved
+                        && saved.table().proposal() != null
+                        && saved.table().settled().lists(founder)
+                        && other.clusterId() != node(founder).clusterId());
     }
 
     public boolean hasFoundedAgain(NodeId node) {

@@ -148,6 +148,13 @@ public final class SimNode implements SimNetwork.Host {
         return topologyFile;
     }
 
+    /** Returns the cluster id on the disk; 0 if there is none. */
+    public long clusterId() {
+        return topologyFile.content() instanceof PersistedTopology saved
+                ? saved.identity().id()
+                : 0;
+    }
+
     public SortedMap<String, BucketProperties> buckets() {
         return catalogueFile.latest();
     }

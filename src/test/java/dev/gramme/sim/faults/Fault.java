@@ -52,7 +52,7 @@ public enum Fault {
     WIPE_FOUNDER("WIPE_FIRST"),
     /**
      * The founding node loses its disk after others have joined it. It has no seeds, so it founds its cluster a second
-     * time. A client writes to it until it hears from the others.
+     * time. A client soon writes to it, unless it has yielded to the others by then.
      */
     SECOND_FOUNDING("FIRST_ALONE"),
     /** A process crashes and loses all hints. First loss only. */

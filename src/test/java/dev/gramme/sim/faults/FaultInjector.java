@@ -81,6 +81,7 @@ public final class FaultInjector {
 
     public void begin() {
         cluster.trace().note(timeline.nowNanos(), "*** faults " + faults);
+        ringChanges.watchLoneFounder();
         if (cluster.scenario().hasEvictions()) {
             new Evictions(cluster, () -> healed, random.fork("evictions"), faults.contains(Fault.EVICT)).begin();
         }
@@ -215,7 +216,8 @@ public final class FaultInjector {
                 dice.exponential(2 * Timeline.SECOND),
                 () -> applyFor(dice.exponential(2 * Timeline.SECOND), founder::wipeDisk, () -> {
                     founder.start();
-                    new SingleNodeWriter(cluster, founder).begin();
+                    timeline.after(
+                            dice.exponential(Timeline.SECOND / 2), new SingleNodeWriter(cluster, founder)::begin);
                 }));
     }
 
@@ -509,6 +511,5 @@ public final class FaultInjector {
             node.freeDisk();
             node.start();
         }
-        ringChanges.watchForForeignFounder();
     }
 }

@@ -5,14 +5,12 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.message.cluster.StagedChange;
-import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.clients.Operator;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
-import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.network.NetworkPartition;
 import java.util.ArrayList;
@@ -189,75 +187,15 @@ public final class RingChangeInjector {
         if (!staysUp) {
             destroyWhenEmpty(cluster.node(leaver));
         }
-        if (cluster.pool().founding().isOfLoneFounder()
-                && cluster.pool().founding().lists(leaver)) {
-            destroyIfSeparate(cluster.node(leaver));
-        }
     }
 
-    /**
-     * A founder that has left the ring and lost its disk founds a new cluster. No ring lists it, so the two clusters
-     * rightly refuse each other. They run side by side until the faults are healed, and then the operator ends the new
-     * one.
-     */
-    private void destroyIfSeparate(SimNode founder) {
-        timeline.after(Timeline.SECOND, () -> {
-            if (healed.getAsBoolean() && isSeparate(founder)) {
-                cluster.history().tally().excused(ClusterConverges.class, Excuse.FORMER_MEMBER_FOUNDED_AGAIN);
-                // Writes that only this node has went to the new cluster, and end with it.
-                cluster.history().losses().record(founder.id(), Losses.Kind.SILENT, timeline.nowNanos());
-                cluster.pool().destroy(founder);
-            } else if (!cluster.pool().isDestroyed(founder.id())) {
-                destroyIfSeparate(founder);
-            }
-        });
-    }
-
-    private boolean isSeparate(SimNode founder) {
-        NodeProcess process = founder.process();
-        return process != null
-                && process.topology().latest().isOfLoneFounder()
-                && cluster.history().losses().hasHad(founder.id(), Losses.Kind.WIPED_DISK, /* sinceNanos= */ 0)
-                && !cluster.rings().settled().lists(founder.id())
-                && !isStillNeeded(founder.id());
-    }
-
-    /**
-     * A wiped founder that has taken writes and was restarted can't be told from a real cluster of one node, so it
-     * refuses the ring that lists it. From now on, the operator answers that alert by replacing the founder's disk.
-     */
-    void watchForForeignFounder() {
+    /** See {@link SecondFoundings}. */
+    void watchLoneFounder() {
         Ring founding = cluster.pool().founding();
         if (founding.isOfLoneFounder()) {
-            founding.memberIds().forEach(id -> replaceDiskIfForeign(cluster.node(id)));
+            SimNode founder = cluster.node(founding.memberIds().first());
+            new SecondFoundings(cluster, founder, healed, this::isStillNeeded).watch();
         }
-    }
-
-    private void replaceDiskIfForeign(SimNode founder) {
-        timeline.after(Timeline.SECOND, () -> {
-            if (isForeign(founder)) {
-                cluster.history().tally().excused(ClusterConverges.class, Excuse.FOUNDER_RESTARTED_ALONE);
-                cluster.disturbed();
-                founder.wipeDisk();
-                cluster.pool().giveSeeds(founder);
-                founder.start();
-            } else {
-                replaceDiskIfForeign(founder);
-            }
-        });
-    }
-
-    private boolean isForeign(SimNode founder) {
-        NodeProcess process = founder.process();
-        Ring settled = cluster.rings().settled();
-        return process != null
-                && !process.isFirstBoot()
-                && process.topology().settled().isOfLoneFounder()
-                && !founder.disk().visible().isEmpty()
-                && cluster.history().losses().hasHad(founder.id(), Losses.Kind.WIPED_DISK, /* sinceNanos= */ 0)
-                && settled.version() > 1
-                && settled.lists(founder.id())
-                && process.status().rejectedPeers().reasons().keySet().stream().anyMatch(settled::lists);
     }
 
     /** Destroys a node that has left the ring as soon as it holds no data, as the manual tells operators to do. */

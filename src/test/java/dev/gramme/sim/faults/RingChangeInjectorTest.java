@@ -2,7 +2,6 @@ package dev.gramme.sim.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.clients.SingleNodeWriter;
 import dev.gramme.sim.cluster.SimCluster;
@@ -13,7 +12,6 @@ import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Losses;
 import dev.gramme.sim.network.NetworkPartition;
 import java.util.List;
-import java.util.Objects;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,6 +28,7 @@ class RingChangeInjectorTest {
     @BeforeEach
     void grow() {
         founder.start();
+        ringChanges.watchLoneFounder();
         pass(3);
         ringChanges.growTo(4, dice);
         pass(10);
@@ -65,9 +64,9 @@ class RingChangeInjectorTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"5, true, true", "5, false, false", "0, true, false"})
-    void a_wiped_founder_needs_another_disk_only_if_it_took_writes_and_was_restarted_before_it_was_found(
-            int writes, boolean isRestarted, boolean needsDisk) {
+    @CsvSource({"5, true", "5, false", "0, true", "0, false"})
+    void a_wiped_founder_needs_another_disk_only_if_it_took_writes_before_it_was_found(
+            int writes, boolean isRestarted) {
         NetworkPartition split = new NetworkPartition(new TreeSet<>(List.of(founder.id())), false);
         cluster.network().split(split);
         founder.removeSeeds();
@@ -80,15 +79,13 @@ class RingChangeInjectorTest {
             founder.crash();
             founder.start();
         }
-        Objects.requireNonNull(founder.process()).post(new ControlEvent.StoredBytesChanged(writes));
         long healedNanos = cluster.timeline().nowNanos();
 
         cluster.network().reconnect(split);
-        ringChanges.watchForForeignFounder();
 
         assertThat(new ClusterConverges(cluster, ringChanges).await()).isEmpty();
         assertThat(cluster.history().losses().hasHad(founder.id(), Losses.Kind.WIPED_DISK, healedNanos))
-                .isEqualTo(needsDisk);
+                .isEqualTo(writes > 0);
     }
 
     private void pass(int seconds) {

@@ -26,18 +26,11 @@ public enum Excuse {
     COPIES_LOST(Exemption.LOST_COPIES),
     /** Faulty memory altered the version before its checksum was made. */
     ALTERED_IN_MEMORY(Exemption.FAULTY_MEMORY),
-    /** A wiped founder founded its cluster again, and purged tombstones without the nodes that had the last copies. */
-    FOUNDER_PURGED_ALONE(Exemption.WIPED_FOUNDER),
     /**
-     * A wiped founder founded a new cluster, which stays separate because the founder has left the old one's ring. The
-     * simulator shuts it down once the faults are healed.
+     * A wiped founder founded a new cluster, which stays separate. If the old ring lists it, the simulator exports its
+     * writes, gives it an empty disk and seeds, and imports them. Otherwise it is shut down once the faults are healed.
      */
-    FORMER_MEMBER_FOUNDED_AGAIN(Exemption.WIPED_FOUNDER),
-    /**
-     * A wiped founder founded a new cluster, which stays separate because it took writes and was restarted. The old
-     * ring still lists it, so the simulator gives it an empty disk and seeds.
-     */
-    FOUNDER_RESTARTED_ALONE(Exemption.WIPED_FOUNDER),
+    FOUNDED_AGAIN(Exemption.WIPED_FOUNDER),
     /** With {@code --durability interval}, a power failure lost the write before its fsync. */
     NOT_YET_SYNCED(Exemption.DEFERRED_FSYNCS),
     /** The first attempt was forgotten with its disks or its purged tombstone. */

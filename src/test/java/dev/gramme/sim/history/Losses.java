@@ -147,11 +147,9 @@ public final class Losses {
      */
     public @Nullable Excuse excuseForLosing(Predicate<Holdings> holders, int w, long invokedNanos, long answeredNanos) {
         int lostDisks = lostDisks(holders, invokedNanos, Long.MAX_VALUE);
-        if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, Long.MAX_VALUE)) {
+        if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, Long.MAX_VALUE)
+                || isOvertakenByPurge(holders, invokedNanos, Long.MAX_VALUE)) {
             return Excuse.COPIES_LOST;
-        }
-        if (isOvertakenByPurge(holders, invokedNanos, Long.MAX_VALUE)) {
-            return Excuse.FOUNDER_PURGED_ALONE;
         }
         return lostDisks + crashesBeforeSync(invokedNanos, answeredNanos) >= w ? Excuse.NOT_YET_SYNCED : null;
     }
@@ -231,11 +229,9 @@ public final class Losses {
         if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, readNanos)
                 || isSoleOwnerLost
                 || isStranded(holders, invokedNanos, readFromNanos, readNanos)
-                || rollbacks.hide(holders, invokedNanos, readFromNanos, readNanos, lostDisks > 1)) {
+                || rollbacks.hide(holders, invokedNanos, readFromNanos, readNanos, lostDisks > 1)
+                || isOvertakenByPurge(holders, invokedNanos, readNanos)) {
             return Excuse.COPIES_LOST;
-        }
-        if (isOvertakenByPurge(holders, invokedNanos, readNanos)) {
-            return Excuse.FOUNDER_PURGED_ALONE;
         }
         return crashesBeforeSync(invokedNanos, answeredNanos) > 0 ? Excuse.NOT_YET_SYNCED : null;
     }

@@ -117,9 +117,9 @@ class LossesTest {
         assertThat(excuseAt(2)).isNull();
 
         losses.recordDiscardedOutsideRing(HELD, 14);
-        assertThat(excuseAt(2)).isEqualTo(Excuse.FOUNDER_PURGED_ALONE);
+        assertThat(excuseAt(2)).isEqualTo(Excuse.COPIES_LOST);
         assertThat(excuseForReadAt(WRITE, 13)).isNull();
-        assertThat(excuseForReadAt(WRITE, 15)).isEqualTo(Excuse.FOUNDER_PURGED_ALONE);
+        assertThat(excuseForReadAt(WRITE, 15)).isEqualTo(Excuse.COPIES_LOST);
         assertThat(losses.excuseForLosing(Holdings.withVersion(KEY, WRITE), 2, 11, 12))
                 .isNull();
     }

@@ -184,7 +184,7 @@ class VolumeSimulationTest {
     }
 
     @Test
-    void a_lone_founder_that_has_lost_its_disk_and_taken_writes_returns_to_its_running_cluster() {
+    void a_lone_founder_that_has_lost_its_disk_and_taken_writes_keeps_them_apart_from_its_cluster() {
         Installation shop = install(1);
         SimNode founder = shop.founders.getFirst();
         SimNode second = shop.grow();
@@ -194,7 +194,10 @@ class VolumeSimulationTest {
         second.resume();
         shop.pass(10_000);
 
-        shop.assertIsWhole("alone");
+        shop.assertServes(founder, "alone");
+        shop.assertLacks(second, "alone");
+        assertThat(process(founder).status().rejectedPeers().isShutOut()).isTrue();
+        assertThat(process(second).status().rejectedPeers().isShutOut()).isFalse();
     }
 
     @Test

@@ -16,9 +16,8 @@ import java.util.function.Supplier;
  * Decides whether another node's data directory may be part of this node's cluster.
  *
  * @param isEmpty whether this node stores no values
- * @param isFirstBoot whether this process started without a ring on its disk
  */
-record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, boolean isEmpty, boolean isFirstBoot) {
+record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, boolean isEmpty) {
 
     /**
      * A node's statement that the ring has reached a version.
@@ -30,11 +29,14 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     /** Returns why the sender is refused, in words that suit both sides; empty if it is accepted. */
     Optional<Rejection> rejection(MemberDescriptor sender, IdentityReport theirs, Supplier<List<Witness>> witnesses) {
         // A node without a ring (version 0) has no history that could contradict the other's.
-        if (topology.settled().version() == 0 || theirs.ringVersion() == 0 || hasFoundedByMistake(theirs)) {
+        if (topology.settled().version() == 0 || theirs.ringVersion() == 0) {
             return Optional.empty();
         }
-        Optional<Rejection> rejection = rejectionOfIdentity(sender, theirs);
-        if (rejection.isEmpty() && isUnknownChange(theirs) && !isWitnessed(theirs.ringVersion(), witnesses.get())) {
+        Optional<Rejection> rejection = rejectionOfIdentity(sender, theirs).or(() -> rejectionOfForms(sender, theirs));
+        if (rejection.isEmpty()
+                && isUnknownChange(theirs)
+                && !isRolledBackFounder(theirs)
+                && !isWitnessed(theirs.ringVersion(), witnesses.get())) {
             return Rejection.of(sender.id() + " has ring " + theirs.ringVersion() + ", a change that " + self
                     + " took no part in and that the other members of its ring "
                     + topology.settled().version() + " do not confirm");
@@ -46,17 +48,10 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
     Optional<Rejection> rejectionOfIdentity(MemberDescriptor sender, IdentityReport theirs) {
         NodeId node = sender.id();
         boolean isListed = topology.membersAndEvicted().contains(node);
-        // The sender has founded a cluster alone, but our later ring lists it, so it may be a member that has lost its
-        // disk. Its new cluster id would shut it out permanently, so it is not compared. That is safe, because the
-        // sender judges this node too, and refuses it unless it gives up its own cluster.
-        boolean mayYield =
-                theirs.has(Fact.LONE_FOUNDER) && isListed && topology.settled().version() > 1;
-        if (mayYield) {
-            return Optional.empty();
-        }
         if (identity.id() != 0 && theirs.clusterId() != 0 && identity.id() != theirs.clusterId()) {
             return Rejection.of(node + " belongs to another cluster (id " + ClusterIdentity.text(theirs.clusterId())
-                    + ") than " + self + " (id " + ClusterIdentity.text(identity.id()) + ")");
+                    + ") than " + self + " (id " + ClusterIdentity.text(identity.id()) + ")"
+                    + adviceForFounder(node, theirs));
         }
         // This cluster has an id, and the sender's directory is from a version without ids. It is foreign if this
         // cluster never ran such a version. It is also foreign if it has a later ring, or claims a membership that our
@@ -73,26 +68,78 @@ record AdmissionRules(NodeId self, Topology topology, ClusterIdentity identity, 
                 : Optional.empty();
     }
 
-    /**
-     * Whether this node has a first ring only because its disk was lost or restored, and should accept the sender's
-     * later ring, which lists it. The members of that first ring can't serve as witnesses, and the sender might be on a
-     * leftover volume. So a node that has data believes only a running process that knew it before, which one on a
-     * leftover volume can't have done.
-     */
-    private boolean hasFoundedByMistake(IdentityReport theirs) {
-        Ring ring = topology.settled();
-        // These are the rings that a node makes by itself from an empty disk: alone, or from its list of members, in
-        // which case it has no cluster id yet.
-        boolean isProvisional =
-                ring.isOfLoneFounder() || (ring.version() == 1 && identity.id() == 0 && !identity.predatesIds());
-        if (!isProvisional || theirs.ringVersion() == 1 || !theirs.has(Fact.LISTS_RECEIVER)) {
-            return false;
+    /** Returns the remedy if one of the two is alone in its ring although the other's lists it; otherwise nothing. */
+    private String adviceForFounder(NodeId sender, IdentityReport theirs) {
+        if (theirs.has(Fact.LONE_FOUNDER) && topology.membersAndEvicted().contains(sender)) {
+            return ". " + afterSecondFounding(sender);
         }
-        boolean isSameCluster = identity.id() == theirs.clusterId();
-        // An empty node has no data to lose, so it needs less: nothing if it is alone, and otherwise a sender whose own
-        // ring's members back it.
-        return ((isFirstBoot || isSameCluster) && theirs.has(Fact.KNEW_RECEIVER))
-                || (isEmpty && (ring.isOfLoneFounder() || theirs.has(Fact.BACKED)));
+        return isLoneFounder() && theirs.has(Fact.LISTS_RECEIVER) ? ". " + afterSecondFounding(self) : "";
+    }
+
+    private static String afterSecondFounding(NodeId founder) {
+        return "If " + founder + " has lost its disk, it has founded a new cluster: export what clients have written"
+                + " to it since, start it on an empty data directory with --seeds, and import that";
+    }
+
+    /**
+     * Founders that have lost their disks take the newest cluster version, and learn only from the sender that theirs
+     * has not risen. If they have stored something by then, it may have a form that the previous release can't read.
+     */
+    private Optional<Rejection> rejectionOfForms(MemberDescriptor sender, IdentityReport theirs) {
+        boolean isEstablished =
+                theirs.clusterId() != 0 || theirs.has(Fact.PREDATES_IDS) || sender.runsPreviousRelease();
+        return identity.id() == 0
+                        && !isEmpty
+                        && isEstablished
+                        && identity.version().isAheadOf(theirs.version())
+                ? Rejection.of(self + " has stored values in forms that the cluster of " + sender.id()
+                        + " can't read, because its version has not risen. " + afterSecondFounding(self))
+                : Optional.empty();
+    }
+
+    private boolean isLoneFounder() {
+        return topology.settled().isOfLoneFounder() && topology.settled().lists(self);
+    }
+
+    /**
+     * Whether this node has gone back to a snapshot from when it was alone. Its ring has no other member that could be
+     * a witness, so it believes a running process that knew it before, which one on a later volume can't have done.
+     */
+    private boolean isRolledBackFounder(IdentityReport theirs) {
+        return isLoneFounder()
+                && identity.id() == theirs.clusterId()
+                && theirs.has(Fact.LISTS_RECEIVER)
+                && theirs.has(Fact.KNEW_RECEIVER);
+    }
+
+    /**
+     * Whether this node should forget its ring, and take the sender's as a node with an empty disk does. Ask only while
+     * it has a first ring for which it knows no proposal. Nothing is lost, because it stores nothing.
+     */
+    boolean yieldsTo(MemberDescriptor sender, IdentityReport theirs) {
+        Ring ring = topology.settled();
+        if (!ring.isOfLoneFounder()) {
+            // The listed members have made this ring, but have no id yet. They may all have lost their disks.
+            boolean isProvisional = identity.id() == 0 && !identity.predatesIds();
+            boolean isCredible = theirs.has(Fact.BACKED) || theirs.has(Fact.KNEW_RECEIVER);
+            return isEmpty
+                    && isProvisional
+                    && isCredible
+                    && theirs.has(Fact.LISTS_RECEIVER)
+                    && theirs.ringVersion() > 1;
+        }
+        if (!ring.lists(self)) {
+            // This node waits to join a founder that has another id now. No change has begun, so it follows.
+            return ring.lists(sender.id())
+                    && identity.id() != 0
+                    && theirs.clusterId() != 0
+                    && identity.id() != theirs.clusterId();
+        }
+        // A write can still arrive before the data planes stop. It is handed to its owners, who must be able to read
+        // it.
+        boolean isReadable = !identity.version().isAheadOf(theirs.version());
+        boolean isFurther = theirs.ringVersion() > 1 || sender.progress().proposal() != null;
+        return isEmpty && isReadable && isFurther && theirs.has(Fact.LISTS_RECEIVER);
     }
 
     private boolean isUnknownChange(IdentityReport theirs) {

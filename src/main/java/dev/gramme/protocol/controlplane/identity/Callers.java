@@ -38,13 +38,16 @@ final class Callers {
     /** By boot id, because two clusters may use the same node ids. */
     private final SortedMap<Long, Caller> byBoot = new TreeMap<>();
 
+    /** If a new process calls from an address, the earlier one there has ended, and so has any rejection of it. */
+    void forgetPredecessorOf(MemberDescriptor descriptor) {
+        if (!byBoot.containsKey(descriptor.bootId())) {
+            byBoot.values().removeIf(earlier -> earlier.descriptor().bridge().equals(descriptor.bridge()));
+        }
+    }
+
     void heard(
             MemberDescriptor descriptor, IdentityReport identityReport, Optional<Rejection> rejection, long nowNanos) {
         Caller before = byBoot.get(descriptor.bootId());
-        if (before == null) {
-            // A new process calls from this address, so an earlier one there has ended, and so has any rejection of it.
-            byBoot.values().removeIf(earlier -> earlier.descriptor().bridge().equals(descriptor.bridge()));
-        }
         if (before != null || byBoot.size() < MAX_CALLERS) {
             long sinceNanos = before == null || before.rejection().isEmpty() ? nowNanos : before.sinceNanos();
             byBoot.put(descriptor.bootId(), new Caller(descriptor, identityReport, rejection, sinceNanos, nowNanos));

@@ -79,20 +79,19 @@ public final class ClusterIdAgreement {
         if (before.version() > 0 && !topology.members().contains(from)) {
             return;
         }
-        learnVersion(theirs, before);
-        // A lone founder may yet turn out to be a member of another cluster, so its id does not spread.
-        boolean isFinal = topology.settled().version() > 0
-                && !topology.settled().isOfLoneFounder()
-                && !theirs.has(Fact.LONE_FOUNDER);
+        // A sender with an earlier ring may have made it from an empty disk.
+        boolean isCurrent = theirs.ringVersion() >= topology.settled().version();
+        learnVersion(theirs, isCurrent);
         if (theirs.clusterId() == 0) {
             withoutId.put(from, theirs.ringHash());
-        } else if (isFinal && (ring.identity().id() == 0 || before.isOfLoneFounder())) {
-            // If this node was a lone founder until now, the id that it drew alone gives way to that of its cluster.
+        } else if (isCurrent
+                && topology.settled().version() > 0
+                && ring.identity().id() == 0) {
             ring.setIdentity(ring.identity().withId(theirs.clusterId()));
         }
     }
 
-    private void learnVersion(IdentityReport theirs, Ring before) {
+    private void learnVersion(IdentityReport theirs, boolean isCurrent) {
         ClusterIdentity own = ring.identity();
         if (own.id() == theirs.clusterId()) {
             // Two nodes without an id are founders of a new cluster, unless an older release has run it. Then the
@@ -102,7 +101,7 @@ public final class ClusterIdAgreement {
                             || swim.descriptors().values().stream().anyMatch(MemberDescriptor::runsPreviousRelease));
             ClusterVersion mine = own.version();
             ring.setIdentity(own.withVersion(isRefounded ? mine.min(theirs.version()) : mine.max(theirs.version())));
-        } else if (own.id() == 0 && (before.version() <= 1 || !theirs.has(Fact.LONE_FOUNDER))) {
+        } else if (own.id() == 0 && isCurrent) {
             // This node had no ring, or one that it has made from an empty disk, with the newest version. Its real
             // cluster may not have risen yet.
             ring.setIdentity(own.withVersion(theirs.version()));
@@ -111,9 +110,9 @@ public final class ClusterIdAgreement {
 
     /**
      * Whether this node may have founded its cluster only because it has lost its disk, while the sender has kept the
-     * real one. The newest version, which a founder takes, must not shut that sender out.
+     * real one. A refusal because of the newest version, which a founder takes, could stop that sender's process.
      */
-    public boolean mayYieldTo(MemberDescriptor sender) {
+    public boolean mayHaveReplaced(MemberDescriptor sender) {
         long theirRing = sender.progress().settled();
         return ring.newestTopology().settled().isOfLoneFounder()
                 ? theirRing > 1

@@ -43,6 +43,8 @@ public final class MemberAdmission {
         ANSWER,
         /** The same, but ask for no reply: both sides have judged, and one objects. */
         ANSWER_LAST,
+        /** Forget this node's ring, and then {@link #ANSWER} as a node without one. */
+        YIELD,
         IGNORE
     }
 
@@ -75,6 +77,7 @@ public final class MemberAdmission {
 
     public Step judge(MemberDescriptor sender, Message.Sync sync, long nowNanos) {
         IdentityReport theirs = sync.identityReport();
+        callers.forgetPredecessorOf(sender);
         boolean hasRing = (theirs == null ? sender.progress().settled() : theirs.ringVersion()) > 0;
         if (!hasRing && rejectedPeers().isShutOut()) {
             // The sender has no ring, and this node seems to be the one on a foreign volume. An empty node adopts the
@@ -86,6 +89,10 @@ public final class MemberAdmission {
         if (theirs == null) {
             boolean isAdmitted = swim.senderKind(sender.id(), sender.bootId()) == SenderKind.MEMBER;
             return !hasRing || (isAdmitted && !isRejected(sender.bootId())) ? Step.MERGE : Step.ANSWER;
+        }
+        if (!isJoining.getAsBoolean() && ring.isFirstRingUnchanged() && rules().yieldsTo(sender, theirs)) {
+            callers.heard(sender, theirs, Optional.empty(), nowNanos);
+            return Step.YIELD;
         }
         boolean hasJudged = theirs.judgedBootId() == swim.localDescriptor().bootId();
         Optional<Rejection> ours = rejectionOf(sender, theirs);
@@ -108,9 +115,12 @@ public final class MemberAdmission {
         return sync.answersToFollow() == 0 ? Step.IGNORE : Step.ANSWER_LAST;
     }
 
+    private AdmissionRules rules() {
+        return new AdmissionRules(self, ring.newestTopology(), ring.identity(), storedBytes.getAsLong() == 0);
+    }
+
     private Optional<Rejection> rejectionOf(MemberDescriptor sender, IdentityReport theirs) {
-        AdmissionRules rules = new AdmissionRules(
-                self, ring.newestTopology(), ring.identity(), storedBytes.getAsLong() == 0, ring.isFirstBoot());
+        AdmissionRules rules = rules();
         // An operator has told this node to give up its own cluster, so a sender from another one is what it wants.
         return isJoining.getAsBoolean()
                 ? Optional.empty()
@@ -164,7 +174,7 @@ public final class MemberAdmission {
                 : new IdentityReport(
                         clusterId.announced(),
                         // A founder with an empty disk has the newest version, and must still be understood by 0.9.
-                        to.runsPreviousRelease() && clusterId.mayYieldTo(to)
+                        to.runsPreviousRelease() && clusterId.mayHaveReplaced(to)
                                 ? ClusterVersion.V0_9
                                 : ring.identity().version(),
                         settled.version(),
@@ -231,7 +241,17 @@ public final class MemberAdmission {
                         caller.descriptor().id(),
                         caller.rejection().orElseThrow().reason()));
         Ring settled = ring.newestTopology().settled();
-        return new RejectedPeers(
-                reasons, reasons.keySet().stream().anyMatch(settled.memberIds()::contains) && !hasMajority(settled));
+        boolean isInMinority =
+                reasons.keySet().stream().anyMatch(settled.memberIds()::contains) && !hasMajority(settled);
+        return new RejectedPeers(reasons, isInMinority || hasFoundedAgain(settled));
+    }
+
+    /** Whether this node is alone, although a running member of another cluster has worked with it before. */
+    private boolean hasFoundedAgain(Ring settled) {
+        return holds(Fact.LONE_FOUNDER, settled, self)
+                && callers.all()
+                        .filter(Caller::isRejected)
+                        .map(Caller::identityReport)
+                        .anyMatch(theirs -> theirs.has(Fact.LISTS_RECEIVER) && theirs.has(Fact.KNEW_RECEIVER));
     }
 }

@@ -10,8 +10,8 @@ import java.util.SortedMap;
  *
  * @param reasons by node, for operators
  * @param isShutOut whether this node seems to be the one that does not belong: it refuses a member of its ring or is
- *     refused by one, and no majority has admitted it. It then ignores nodes without a ring, which would adopt its
- *     own
+ *     refused by one, and no majority has admitted it; or it has founded its cluster a second time. It then ignores
+ *     nodes without a ring, which would adopt its own
  */
 public record RejectedPeers(SortedMap<NodeId, String> reasons, boolean isShutOut) {
 

@@ -15,6 +15,10 @@
  * <p>A directory changes only while its node is stopped, so it is enough that a node that has started talks to nobody
  * until one member has admitted it. From then on, gossip introduces it to the others.
  *
+ * <p>A node without seeds that finds its disk empty founds a cluster with a random id, even if it was a member of
+ * another. The two clusters then refuse each other like any others. Only while the founder stores nothing does it give
+ * its ring up ({@link AdmissionRules#yieldsTo}), and from then on it is an ordinary node with an empty disk.
+ *
  * <p>{@link ClusterIdAgreement} gives a cluster its id. The manual's page {@code docs/internals/cluster-identity.md}
  * lists the cases, and what can't be detected.
  */

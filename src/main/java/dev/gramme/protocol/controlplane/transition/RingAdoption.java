@@ -7,10 +7,10 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.text.Rejection;
 import dev.gramme.protocol.message.cluster.MemberDescriptor;
 import dev.gramme.protocol.message.cluster.RingSnapshot;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this node adopts the ring that another member has sent.
@@ -58,7 +58,6 @@ public final class RingAdoption {
     private final NodeId self;
     private final RingTransition transition;
     private final RingBootstrap bootstrap;
-    private final WipedFirstNode wipedFirstNode;
 
     private long lineage;
 
@@ -67,7 +66,6 @@ public final class RingAdoption {
         this.self = self;
         this.transition = transition;
         this.bootstrap = bootstrap;
-        this.wipedFirstNode = new WipedFirstNode(self);
         this.lineage = lineage;
     }
 
@@ -79,19 +77,11 @@ public final class RingAdoption {
     /** Notes that this node has made the first ring of a cluster itself. */
     public void founded(Ring first) {
         lineage = first.lineageIfFirst();
-        if (first.members().size() == 1) {
-            wipedFirstNode.clusterStarted();
-        }
     }
 
     /** Notes that this node has given up its ring, to join another cluster. */
     public void forgetLineage() {
         lineage = 0;
-    }
-
-    /** Must be called with all known members before this node answers the next message. */
-    public void membersChanged(SortedMap<NodeId, MemberDescriptor> descriptors) {
-        wipedFirstNode.membersChanged(descriptors);
     }
 
     /**
@@ -111,11 +101,6 @@ public final class RingAdoption {
         if (shapeRejection.isPresent()) {
             return new Decision.Refuse("its ring " + shapeRejection.get().reason() + ": it belongs to another cluster");
         }
-        // The cluster's N was changed, and this node, a founder, has since lost its disk and made a first ring with the
-        // new N. That ring has another lineage, so the node would refuse its own cluster. Take the sender's instead.
-        if (lineage != theirLineage && wipedFirstNode.isRefoundedWithLaterReplicas(mine, theirs, theirLineage)) {
-            lineage = theirLineage;
-        }
         Optional<Rejection> lineageRejection = RingGossip.lineageRejection(theirs, mine, lineage, theirLineage);
         if (lineageRejection.isPresent()) {
             return new Decision.Refuse(lineageRejection.get().reason());
@@ -133,8 +118,8 @@ public final class RingAdoption {
         Ring theirs = other.settled();
         Ring mine = transition.settled();
         Proposal proposal = other.proposal();
-        boolean isForgotten =
-                hasForgottenRing(theirs) || (theirs.equals(mine) && hasForgottenTransition(proposal, descriptors));
+        boolean isForgotten = hasForgottenRing(theirs)
+                || (theirs.equals(mine) && proposal != null && hasForgottenTransition(proposal, descriptors));
         if (mine.version() == 0 || isForgotten) {
             boolean mayAdopt =
                     proposal == null || bootstrap.mayAdoptTransitionFrom(from, theirs, proposal, descriptors);
@@ -154,8 +139,8 @@ public final class RingAdoption {
 
     /**
      * Whether this node has lost its disk since it became a member of {@code theirs}. No transition completes without
-     * its members, so a member that knows nothing of the transition was one with another disk. Examples: the first node
-     * of a cluster that has grown was wiped and has started a cluster of its own again; or an old disk was put back.
+     * its members, so a member that knows nothing of the transition was one with another disk: its present one is
+     * empty, or an old one that was put back.
      */
     private boolean hasForgottenRing(Ring theirs) {
         // The normal case: this node is READY for that very ring, and another member has settled it first. With an
@@ -164,11 +149,8 @@ public final class RingAdoption {
                 Objects.equals(theirs, transition.topology().target())
                         && (transition.phase() == Phase.READY || transition.isLockAssumed());
         // An evicted member has missed the change without losing anything, so being listed as evicted proves no loss.
-        // The exception is a node that has just founded a cluster alone, which only an empty disk leads to.
         return theirs.version() > transition.settled().version()
-                && (transition.settled().isOfLoneFounder()
-                        ? theirs.lists(self)
-                        : theirs.members().containsKey(self))
+                && theirs.members().containsKey(self)
                 && !hasFinishedItsPart;
     }
 
@@ -188,11 +170,27 @@ public final class RingAdoption {
         return wasMember && !theirs.members().containsKey(self) && !hasLeft;
     }
 
-    /** Whether this node took part in this transition before it lost its disk. */
-    private boolean hasForgottenTransition(
-            @Nullable Proposal inProgress, SortedMap<NodeId, MemberDescriptor> descriptors) {
-        return inProgress != null
-                && transition.proposal() == null
-                && wipedFirstNode.tookPartIn(inProgress, descriptors);
+    /**
+     * Whether this node took part in this transition before it lost its disk: it has proposed it, or a member is
+     * further than any can be before all are PREPARED.
+     */
+    private boolean hasForgottenTransition(Proposal theirs, SortedMap<NodeId, MemberDescriptor> descriptors) {
+        if (transition.proposal() != null
+                || theirs.isWithdrawal()
+                || theirs.excluded().contains(self)) {
+            return false;
+        }
+        return theirs.proposer().equals(self)
+                || descriptors.values().stream()
+                        .anyMatch(member -> !member.id().equals(self) && hasCopiedFor(theirs, member.progress()));
+    }
+
+    /** Whether a member has received partitions for this change, or for another with its number. */
+    private static boolean hasCopiedFor(Proposal proposal, TransitionProgress progress) {
+        return progress.settled() == proposal.base()
+                && progress.proposal() instanceof Proposal.Id id
+                && id.hasSameNumber(proposal.id())
+                && (progress.received() > 0
+                        || (progress.phase() instanceof Phase phase && phase.isAtLeast(Phase.RECEIVED)));
     }
 }

@@ -60,9 +60,9 @@
  *
  * <p>The parts: {@code TransitionRules} decides which step a member may take, and {@code RingTransition} takes it.
  * {@code RingAdoption} decides whether the ring of another member replaces this node's.
- * {@code TopologyWriteTracker} tracks what is on the disk. {@code RingBootstrap} and {@code
- * WipedFirstNode} bring a node without a ring to one. {@code StagedChanges} holds what operators have asked for and not
- * yet committed. {@code RingStatus}, {@code TransitionBlockers}, {@code TransferRefusals} and {@code TransferProgress}
+ * {@code TopologyWriteTracker} tracks what is on the disk. {@code RingBootstrap} brings a node
+ * without a ring to one. {@code StagedChanges} holds what operators have asked for and not yet
+ * committed. {@code RingStatus}, {@code TransitionBlockers}, {@code TransferRefusals} and {@code TransferProgress}
  * explain the state to operators. {@link dev.gramme.protocol.controlplane.RingAgreement} connects them with the rest of
  * the control plane.
  */

@@ -30,11 +30,7 @@ public record IdentityReport(
         PREDATES_IDS,
         /** The sender is a member of its ring. */
         MEMBER,
-        /**
-         * The sender has founded its cluster alone, and still has the first ring. It may really be a member of another
-         * cluster that has lost its disk. So its cluster id does not spread, and does not shut it out of a later ring
-         * that lists it.
-         */
+        /** The sender has founded its cluster alone, and still has the first ring. */
         LONE_FOUNDER,
         /**
          * Since its start, the sender has been admitted by most members of its ring, or has heard from all of them. So

@@ -17,7 +17,6 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
@@ -626,21 +625,6 @@ class ClusterAdminTest {
         assertEquals(
                 Optional.empty(),
                 CompatibilityCheck.rejectionOfReplicas(2, descriptors.get(N2), agreement.table(), true));
-    }
-
-    @Test
-    void a_wiped_founder_with_the_new_n_adopts_the_ring_of_its_cluster_and_of_no_other() {
-        Ring original = Claim.first(64, 1, first.members().values());
-        RingSnapshot raised =
-                new RingSnapshot(Claim.change(original, 3, first.members().values()), null, List.of());
-        assertContains(Rejection.toText(agreement.merge(raised, original.lineageIfFirst() + 1, N2)), "another cluster");
-
-        assertEquals(Optional.empty(), agreement.merge(raised, original.lineageIfFirst(), N2));
-
-        ControlEffect.PersistTopology saved = requireTopologyToPersist(agreement);
-        assertEquals(raised, saved.topology().table());
-        assertEquals(original.lineageIfFirst(), saved.topology().lineage());
-        assertTrue(saved.incompleteBefore() > 0);
     }
 
     @Test

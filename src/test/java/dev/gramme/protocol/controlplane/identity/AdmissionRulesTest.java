@@ -41,8 +41,7 @@ class AdmissionRulesTest {
             0,
             TransitionProgress.NONE);
 
-    private Ring ring = FiveNodes.without().view().ring();
-    private boolean isEmpty;
+    private final Ring ring = FiveNodes.without().view().ring();
 
     @Test
     void a_node_with_the_id_of_another_cluster_is_refused() {
@@ -56,44 +55,45 @@ class AdmissionRulesTest {
         assertThat(admits(ID, 2, "n2", "n3", "n4")).isTrue();
     }
 
-    @Test
-    void a_restarted_lone_founder_gives_up_its_cluster_only_if_it_has_no_data() {
-        ring = Claim.first(8, 3, List.of(new RingMember(SELF, "z", 100)));
-        assertThat(admits(OTHER_ID, 2)).isFalse();
+    @ParameterizedTest
+    @CsvSource({"true, true, true", "false, true, false", "true, false, false"})
+    void a_lone_founder_yields_only_while_it_is_empty_and_to_a_ring_that_lists_it(
+            boolean isEmpty, boolean isListed, boolean yields) {
+        AdmissionRules rules = ofLoneFounder(isEmpty);
+        IdentityReport theirs = laterRing(OTHER_ID, isListed, /* wasKnown= */ true);
 
-        isEmpty = true;
-        assertThat(admits(OTHER_ID, 2)).isTrue();
+        assertThat(rules.yieldsTo(CALLER, theirs)).isEqualTo(yields);
+        assertThat(rules.rejection(CALLER, theirs, List::of)).isPresent();
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "true, true, true, true",
-        "false, true, true, false",
-        "true, false, true, false",
-        "true, true, false, false"
-    })
-    void a_lone_founder_with_data_yields_only_in_its_first_boot_to_a_cluster_that_lists_and_knew_it(
-            boolean isFirstBoot, boolean isListed, boolean wasKnown, boolean yields) {
+    @CsvSource({"true, true, true", "false, true, false", "true, false, false"})
+    void a_founder_on_a_snapshot_from_when_it_was_alone_believes_a_member_that_lists_and_knew_it(
+            boolean isListed, boolean wasKnown, boolean isAdmitted) {
+        AdmissionRules rules = ofLoneFounder(/* isEmpty= */ false);
+
+        assertThat(rules.rejection(CALLER, laterRing(ID, isListed, wasKnown), List::of)
+                        .isEmpty())
+                .isEqualTo(isAdmitted);
+    }
+
+    private static AdmissionRules ofLoneFounder(boolean isEmpty) {
         Ring alone = Claim.first(8, 3, List.of(new RingMember(SELF, "z", 100)));
+        return new AdmissionRules(SELF, Topologies.settled(alone), ClusterIdentity.NONE.withId(ID), isEmpty);
+    }
+
+    private IdentityReport laterRing(long clusterId, boolean isListed, boolean wasKnown) {
         Set<IdentityReport.Fact> facts = Set.of(
                 isListed ? IdentityReport.Fact.LISTS_RECEIVER : IdentityReport.Fact.MEMBER,
                 wasKnown ? IdentityReport.Fact.KNEW_RECEIVER : IdentityReport.Fact.BACKED);
-        AdmissionRules rules = new AdmissionRules(
-                SELF, Topologies.settled(alone), ClusterIdentity.NONE.withId(ID), false, isFirstBoot);
-
-        assertThat(rules.rejection(
-                                CALLER,
-                                new IdentityReport(OTHER_ID, ClusterVersion.V1_0, 2, ring.hash(), facts, 0, ""),
-                                List::of)
-                        .isEmpty())
-                .isEqualTo(yields);
+        return new IdentityReport(clusterId, ClusterVersion.V1_0, 2, ring.hash(), facts, 0, "");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_witness_that_a_majority_backs_is_enough_if_it_has_the_missed_ring(boolean hasRing) {
-        AdmissionRules rules =
-                new AdmissionRules(SELF, Topologies.settled(ring), ClusterIdentity.NONE.withId(ID), false, false);
+        AdmissionRules rules = new AdmissionRules(
+                SELF, Topologies.settled(ring), ClusterIdentity.NONE.withId(ID), /* isEmpty= */ false);
         List<AdmissionRules.Witness> witnesses =
                 List.of(new AdmissionRules.Witness(new NodeId("n3"), hasRing ? 2 : 1, true));
 
@@ -110,12 +110,7 @@ class AdmissionRulesTest {
         List<AdmissionRules.Witness> all = Stream.of(witnesses)
                 .map(name -> new AdmissionRules.Witness(new NodeId(name), ringVersion, false))
                 .toList();
-        return new AdmissionRules(
-                        SELF,
-                        Topologies.settled(ring),
-                        ClusterIdentity.NONE.withId(ID),
-                        isEmpty,
-                        /* isFirstBoot= */ false)
+        return new AdmissionRules(SELF, Topologies.settled(ring), ClusterIdentity.NONE.withId(ID), /* isEmpty= */ false)
                 .rejection(
                         CALLER,
                         new IdentityReport(clusterId, ClusterVersion.V1_0, ringVersion, ring.hash(), facts, 0, ""),

@@ -93,13 +93,6 @@ class RingAdoptionTest {
     }
 
     @Test
-    void a_wiped_founder_has_forgotten_the_ring_even_if_it_was_evicted() {
-        transition = new RingTransition(node(4), 1, Claim.first(8, 3, members(4)), TransitionRules.UNANIMITY);
-
-        assertThat(judge(WITHOUT_IT.withEviction(Eviction.of(node(4), FOUR)))).isEqualTo(FORGOTTEN);
-    }
-
-    @Test
     void an_evicted_member_was_left_out_and_has_forgotten_nothing() {
         assertThat(judge(WITHOUT_IT.withEviction(Eviction.of(node(4), FOUR)))).isEqualTo(LEFT_OUT);
     }

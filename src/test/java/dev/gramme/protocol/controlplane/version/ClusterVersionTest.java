@@ -212,8 +212,28 @@ class ClusterVersionTest {
         assertThat(cluster.at(1).sees("n3")).isEqualTo(Liveness.State.UP);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void wiped_founders_that_have_stored_new_forms_stay_apart_from_a_cluster_whose_version_has_not_risen(
+            boolean isUpgraded) {
+        upgrade(isUpgraded ? new int[] {1, 2, 3} : new int[] {1, 2});
+        cluster.at(3).paused = true;
+        cluster.kill(1);
+        cluster.kill(2);
+        List<Process> wiped = List.of(cluster.start(1), cluster.start(2));
+        cluster.run(3_000);
+        wiped.forEach(founder -> founder.handle(new ControlEvent.StoredBytesChanged(100)));
+
+        cluster.at(3).paused = false;
+        cluster.run(8_000);
+
+        assertThat(versions()).containsExactly(V1_0, V1_0, V0_9);
+        assertThat(cluster.at(3).snapshot().rejectedPeers().problem().orElseThrow())
+                .contains("can't read", "start it on an empty data directory with --seeds");
+    }
+
     @Test
-    void a_first_node_that_has_lost_its_disk_finds_back_to_members_of_the_previous_release() {
+    void a_first_node_that_has_lost_its_disk_neither_joins_nor_stops_members_of_the_previous_release() {
         cluster.release = NEW;
         Process wiped = cluster.startAlone(1);
         cluster.run(1_000);
@@ -242,8 +262,8 @@ class ClusterVersionTest {
         cluster.run(8_000);
 
         assertThat(cluster.running()).hasSize(3);
-        assertThat(wiped.plane.view().ring()).isEqualTo(grown);
-        assertThat(versions()).containsOnly(V0_9);
+        assertThat(wiped.plane.view().ring()).isEqualTo(alone);
+        assertThat(wiped.snapshot().rejectedPeers().problem().orElseThrow()).contains("--seeds");
     }
 
     @Test
