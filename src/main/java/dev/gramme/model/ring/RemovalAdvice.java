@@ -41,9 +41,20 @@ public final class RemovalAdvice {
         return ". " + sentence(gone.stream().map(NodeId::name).toList());
     }
 
+    /**
+     * Whether most members of the settled ring are up. Those of the proposed ring will do if this node can't cancel the
+     * change, because it is locked or began with a single member: a removal is then the only way out.
+     */
     public static boolean reachesMajority(Topology topology, Predicate<NodeId> isDown) {
+        boolean isLocked = topology.phase() instanceof Phase phase && phase.isAtLeast(Phase.LOCKED);
+        boolean mustComplete = isLocked || topology.settled().members().size() == 1;
+        return areMostUp(topology.settled(), topology, isDown)
+                || (mustComplete && areMostUp(topology.latest(), topology, isDown));
+    }
+
+    private static boolean areMostUp(Ring ring, Topology topology, Predicate<NodeId> isDown) {
         List<NodeId> members =
-                topology.settled().memberIds().stream().filter(topology::serves).toList();
+                ring.memberIds().stream().filter(topology::serves).toList();
         return 2 * members.stream().filter(isDown.negate()).count() > members.size();
     }
 

@@ -4,6 +4,7 @@ import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.NodeLoads;
 import dev.gramme.api.cluster.RingChange;
+import dev.gramme.api.cluster.RingHead;
 import dev.gramme.api.cluster.Top;
 import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.runtime.vitals.Vitals;
@@ -92,9 +93,17 @@ public record Evidence(
         return List.copyOf(connected.keySet());
     }
 
-    /** If not, the asked node may be the one that is cut off. */
+    /** If not, the asked node may be the one that is cut off. See {@link RemovalAdvice#reachesMajority}. */
     boolean reachesMajority() {
         List<String> members = status.ring().members();
+        return reachesMostOf(members)
+                || (status.change() instanceof RingChange change
+                        && change.to() instanceof RingHead next
+                        && (!mayCancelChange() || members.size() == 1)
+                        && reachesMostOf(next.members()));
+    }
+
+    private boolean reachesMostOf(List<String> members) {
         long reached = ringMembers()
                 .filter(member ->
                         members.contains(member.id()) && !member.liveness().equals("down"))

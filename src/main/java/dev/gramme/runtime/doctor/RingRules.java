@@ -102,7 +102,8 @@ final class RingRules {
         if (!evidence.reachesMajority()) {
             return "";
         }
-        if (!evidence.mayCancelChange()) {
+        // A change that began with a single member can be cancelled only there.
+        if (!evidence.mayCancelChange() || blockers.containsAll(ring.members())) {
             return evidence.removalAdvice();
         }
         String cancel = "To give the change up, run `gramme cluster cancel`. ";

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.RemovalAdvice;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus;
 import dev.gramme.protocol.controlplane.transition.RingStatus;
 import dev.gramme.protocol.message.cluster.StagedChange.Kind;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -126,6 +128,59 @@ class RemovalAdviceTest extends EvictionFixture {
         assertThat(topology().members()).contains(node(5));
         followAdvice();
         assertMembers("n1", "n2", "n3", "n4");
+    }
+
+    /** Commits the growth of n1 to three nodes, which then wait for their partitions. */
+    private void beginToGrow() {
+        cluster = new ControlCluster(1, 1);
+        cluster.start(1);
+        cluster.startToJoin(2, AccessKeyTable.OPEN);
+        cluster.startToJoin(3, AccessKeyTable.OPEN);
+        run(3);
+        transfers = false;
+        commitAt(1);
+    }
+
+    @Test
+    void a_single_node_that_dies_after_its_growth_is_locked_can_be_removed() {
+        beginToGrow();
+        JoinAndLeaveTest.receivesAll(cluster.at(2));
+        JoinAndLeaveTest.receivesAll(cluster.at(3));
+        for (int steps = 0; steps < 1_000 && topology().phase() != Phase.LOCKED; steps++) {
+            cluster.run(10);
+        }
+        kill(1);
+
+        assertThat(ask(new ClusterCommand.Plan()).refusal()).contains("remove --force n1");
+        followAdvice();
+        assertThat(topology().target()).isNull();
+        assertMembers("n1", "n2", "n3");
+    }
+
+    @Test
+    void a_single_node_that_dies_while_it_is_copied_can_be_removed_but_its_growth_not_cancelled() {
+        beginToGrow();
+        kill(1);
+        assertThat(ask(new ClusterCommand.Cancel()).refusal()).contains("ask n1", "remove --force n1");
+
+        transfers = true;
+        followAdvice();
+        assertMembers("n2", "n3");
+    }
+
+    @Test
+    void a_single_node_that_has_lost_its_disk_keeps_its_growth_which_has_the_last_copies() {
+        beginToGrow();
+        cluster.kill(1);
+        cluster.start(1);
+        run(5);
+
+        assertThat(askAt(1, new ClusterCommand.Cancel()).refusal()).contains("can't be cancelled");
+        assertThat(ask(new ClusterCommand.Cancel()).refusal()).contains("ask n1");
+        assertThat(stage(Kind.WEIGHT, 1)).isEmpty();
+        String plan =
+                Objects.requireNonNull(ask(new ClusterCommand.Plan()).plan()).id();
+        assertThat(ask(new ClusterCommand.Commit(plan)).refusal()).contains("ask n1");
     }
 
     @Test

@@ -102,6 +102,7 @@ public final class ExaminedCluster {
 
     int replicas = 3;
     boolean isChanging;
+    List<String> settledMembers = NODES;
     String livenessOfN3 = "up";
     String standingOfN3 = "serving";
     long askingMillis;
@@ -142,9 +143,11 @@ public final class ExaminedCluster {
     }
 
     public ClusterStatus status() {
-        RingHead ring = new RingHead(1, "", replicas, 8, NODES, eviction == null ? null : eviction.node());
+        String evicted = eviction == null ? null : eviction.node();
+        RingHead ring = new RingHead(1, "", replicas, 8, settledMembers, evicted);
+        RingHead next = new RingHead(1, "", replicas, 8, NODES, evicted);
         RingChange change =
-                new RingChange(List.of(new RingChange.Progress("n2", phase, 4, 1, 0, 0, 0, null)), "2", ring);
+                new RingChange(List.of(new RingChange.Progress("n2", phase, 4, 1, 0, 0, 0, null)), "2", next);
         Member second = new Member(
                 "n2",
                 zone,

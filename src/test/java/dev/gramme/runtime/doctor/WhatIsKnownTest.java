@@ -15,6 +15,8 @@ import dev.gramme.transport.PeerStatus;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Evidence that is missing or newer limits what the doctor states and advises. */
 class WhatIsKnownTest {
@@ -68,6 +70,16 @@ class WhatIsKnownTest {
         cluster.isChanging = true;
         assertThat(titles()).containsExactly("n1 can't reach n2, n3", "The ring change can't finish without n2");
         assertThat(text()).doesNotContain("gramme cluster");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"prepared", "locked"})
+    void the_nodes_that_join_a_single_one_advise_its_removal_if_it_is_gone(String phase) {
+        silenceForLong();
+        cluster.isChanging = true;
+        cluster.settledMembers = List.of("n2");
+        cluster.phase = phase;
+        assertThat(text()).contains(REMOVE_N2).doesNotContain("cluster cancel");
     }
 
     @Test

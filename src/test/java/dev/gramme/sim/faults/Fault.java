@@ -136,6 +136,11 @@ public enum Fault {
     /** The network splits, and each side commits another ring change. */
     COMMIT_ON_BOTH_SIDES,
     /**
+     * As soon as a node reads from the new owners of a change, a member goes back to a snapshot from before it, and an
+     * operator commits other changes at that member. First loss only.
+     */
+    ROLL_BACK_DURING_CHANGE,
+    /**
      * One or more members go down and are removed from the ring by force. They return with their disks, and reach each
      * other before they reach the rest.
      */

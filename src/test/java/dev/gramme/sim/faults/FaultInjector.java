@@ -408,6 +408,7 @@ public final class FaultInjector {
             case REMOVE -> ringChanges.destroyMember(dice, false);
             case CANCEL -> ringChanges.changeAndCancel(dice);
             case SECOND_COMMIT -> ringChanges.changeAndChangeAgain(dice);
+            case ROLL_BACK_DURING_CHANGE -> ifFirstLoss(() -> rollBackDuringChange(node, dice, nanos));
             case COMMIT_ON_BOTH_SIDES -> {
                 NetworkPartition halves =
                         new NetworkPartition(pickNodes(dice, cluster.nodes().size() / 2), false);
@@ -428,6 +429,18 @@ public final class FaultInjector {
         if (!healed && !cluster.pool().isDestroyed(node.id())) {
             ifFirstLoss(() -> applyFor(downNanos, () -> node.rollBackDisk(Snapshots.witnessesOf(node)), node::start));
         }
+    }
+
+    private void rollBackDuringChange(SimNode node, Randomness dice, long cutOffNanos) {
+        node.snapshotDisk();
+        ringChanges.changeUntilNewOwnersAreRead(
+                dice,
+                () -> ifFirstLoss(() -> {
+                    // While the member is cut off, it can't learn of the change that it has forgotten.
+                    split(new NetworkPartition(new TreeSet<>(List.of(node.id())), false), cutOffNanos);
+                    rollBack(node, Timeline.MILLI);
+                    timeline.after(2 * Timeline.MILLI, () -> ringChanges.changeTwiceAt(node.id(), dice));
+                }));
     }
 
     private void restoreImage(SimNode node, long downNanos) {

@@ -1,6 +1,7 @@
 package dev.gramme.sim.faults;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
@@ -142,6 +143,29 @@ public final class RingChangeInjector {
         timeline.after(
                 dice.between(0, 3_000) * Timeline.MILLI,
                 () -> changeAnything(dice, n -> !split.side().contains(n)));
+    }
+
+    /** Runs the action within a millisecond, because the members are READY only briefly. */
+    void changeUntilNewOwnersAreRead(Randomness dice, Runnable then) {
+        changeAnything(dice, ANYWHERE);
+        whenChanging(() -> whenNewOwnersAreRead(then));
+    }
+
+    private void whenNewOwnersAreRead(Runnable then) {
+        if (healed.getAsBoolean() || !isChanging()) {
+            return;
+        }
+        if (cluster.serving().stream().anyMatch(p -> p.topology().phase() == Phase.READY)) {
+            then.run();
+        } else {
+            timeline.after(Timeline.MILLI, () -> whenNewOwnersAreRead(then));
+        }
+    }
+
+    /** The second proposal has a higher number than a change that the member has forgotten. */
+    void changeTwiceAt(NodeId member, Randomness dice) {
+        changeWeight(dice, member::equals);
+        timeline.after(Timeline.SECOND / 2, () -> changeWeight(dice, member::equals));
     }
 
     private void changeAnything(Randomness dice, Predicate<NodeId> contacts) {

@@ -151,6 +151,7 @@ final class CoreScenarios {
             changing("a node dies while the ring changes", Fault.REPLACE, Fault.SECOND_COMMIT, Fault.CRASH),
             changing("ring changes are cancelled", Fault.CANCEL, Fault.ISOLATE_ONE),
             changing("a second commit overtakes the first", Fault.SECOND_COMMIT, Fault.DELAY, Fault.SLOW_DISK),
+            changing("a member goes back to a snapshot during a change", Fault.ROLL_BACK_DURING_CHANGE),
             changing("commits on both halves of a split network", Fault.COMMIT_ON_BOTH_SIDES, Fault.CRASH),
             changing("commits on both halves of four nodes", Fault.COMMIT_ON_BOTH_SIDES)
                     .withNodes(4, 4)

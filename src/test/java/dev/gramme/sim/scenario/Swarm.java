@@ -78,6 +78,7 @@ public final class Swarm {
             Fault.CANCEL,
             Fault.SECOND_COMMIT,
             Fault.COMMIT_ON_BOTH_SIDES,
+            Fault.ROLL_BACK_DURING_CHANGE,
             Fault.CHANGE_ZONE,
             Fault.RETURN_AFTER_REMOVAL);
 
@@ -87,6 +88,7 @@ public final class Swarm {
             Fault.WIPE_ONCE,
             Fault.LOSE_HINTS,
             Fault.ROLL_BACK_DISK,
+            Fault.ROLL_BACK_DURING_CHANGE,
             Fault.RESTORE_DISK_IMAGE,
             Fault.FLIP_STORED_BITS,
             Fault.BAD_SECTORS,
@@ -119,7 +121,8 @@ public final class Swarm {
             Fault.REMOVE,
             Fault.CANCEL,
             Fault.SECOND_COMMIT,
-            Fault.COMMIT_ON_BOTH_SIDES);
+            Fault.COMMIT_ON_BOTH_SIDES,
+            Fault.ROLL_BACK_DURING_CHANGE);
 
     private Swarm() {}
 

@@ -102,7 +102,8 @@ public final class ClusterAdmin {
     /**
      * Whether this node has lost its disk during a transition, and another member knows better how far that is. This
      * node only assumes a lock, so it would refuse to cancel or alter a change that no member may have locked. If all
-     * others are down, it takes commands after all, or the operator could not exclude them.
+     * others are down, it takes commands after all, or the operator could not exclude them. So it does if it was the
+     * only member, because the others then refer the operator to it.
      */
     private boolean shouldAskAnotherMember() {
         Proposal mine = transition.proposal();
@@ -110,6 +111,7 @@ public final class ClusterAdmin {
                 && transition.isLockAssumed()
                 && !isLockSeen(mine)
                 && isAnotherUp()
+                && transition.settled().members().size() > 1
                 && transition.topology().serves(self);
     }
 
@@ -159,12 +161,10 @@ public final class ClusterAdmin {
             }
         }
         if (dead.isEmpty()) {
-            Predicate<NodeId> isDown =
-                    node -> liveness.getOrDefault(node, Liveness.UP).state() == Liveness.State.DOWN;
             String wayOut = transition.topology().requiredMembers().stream()
-                    .filter(isDown)
+                    .filter(this::isDown)
                     .findFirst()
-                    .map(node -> RemovalAdvice.after(node, transition.topology(), isDown))
+                    .map(node -> RemovalAdvice.after(node, transition.topology(), this::isDown))
                     .orElse("");
             return ClusterCommandOutcome.refused("the change to ring " + (mine.base() + 1)
                     + " is about to complete and can't be cancelled any more: wait for it (`gramme cluster"
@@ -175,9 +175,11 @@ public final class ClusterAdmin {
 
     /** Whether there is another member that can tell how far the change is. */
     private boolean isAnotherUp() {
-        return transition.topology().requiredMembers().stream()
-                .anyMatch(node -> !node.equals(self)
-                        && liveness.getOrDefault(node, Liveness.UP).state() != Liveness.State.DOWN);
+        return transition.topology().requiredMembers().stream().anyMatch(node -> !node.equals(self) && !isDown(node));
+    }
+
+    private boolean isDown(NodeId node) {
+        return liveness.getOrDefault(node, Liveness.UP).state() == Liveness.State.DOWN;
     }
 
     private boolean isLockedByAny(Proposal mine) {
@@ -226,8 +228,7 @@ public final class ClusterAdmin {
                 return answer;
             }
         }
-        propose.accept(new Proposal(nextNumber(), self, plan.before().version(), plan.after(), plan.excluded()));
-        return answer;
+        return outbid(plan.after(), plan.excluded(), answer, propose);
     }
 
     /** Plans and commits in one step, without an operator, the changes that this node has decided on. */
@@ -275,8 +276,7 @@ public final class ClusterAdmin {
             }
             after = after.withEviction(eviction.automatic());
         }
-        propose.accept(new Proposal(nextNumber(), self, follow.base(), after, plan.excluded()));
-        return answer;
+        return outbid(after, plan.excluded(), answer, propose);
     }
 
     /** A node may refuse writes although its file system reports free space, for example because of a quota. */
@@ -308,9 +308,27 @@ public final class ClusterAdmin {
             return ClusterCommandOutcome.refused("the change to ring " + (mine.base() + 1)
                     + " is about to complete and can't be cancelled any more: once it has, plan the opposite change");
         }
-        unstage.run();
-        propose.accept(new Proposal(nextNumber(), self, mine.base(), /* target= */ null, new TreeSet<>()));
-        return ClusterCommandOutcome.DONE;
+        return outbid(
+                /* target= */ null, new TreeSet<>(), ClusterCommandOutcome.DONE, withdrawal -> {
+                    unstage.run();
+                    propose.accept(withdrawal);
+                });
+    }
+
+    /** Makes a proposal above all that are known here and returns {@code answer}, unless {@link ProposalRules} refuse. */
+    private ClusterCommandOutcome outbid(
+            @Nullable Ring target,
+            SortedSet<NodeId> excluded,
+            ClusterCommandOutcome answer,
+            Consumer<Proposal> propose) {
+        Optional<Rejection> rejection = new ProposalRules(
+                        self, transition.topology(), transition.proposal(), descriptors, this::isDown)
+                .rejection(excluded);
+        if (rejection.isPresent()) {
+            return ClusterCommandOutcome.refused(rejection.get().reason());
+        }
+        propose.accept(new Proposal(nextNumber(), self, transition.settled().version(), target, excluded));
+        return answer;
     }
 
     private ClusterCommandOutcome cancel(Consumer<Proposal> propose) {

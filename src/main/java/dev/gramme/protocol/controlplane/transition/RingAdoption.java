@@ -11,6 +11,8 @@ import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Decides whether this node adopts the ring that another member has sent.
@@ -119,7 +121,7 @@ public final class RingAdoption {
         Ring mine = transition.settled();
         Proposal proposal = other.proposal();
         boolean isForgotten = hasForgottenRing(theirs)
-                || (theirs.equals(mine) && proposal != null && hasForgottenTransition(proposal, descriptors));
+                || (theirs.equals(mine) && proposal != null && hasForgottenTransition(proposal, from, descriptors));
         if (mine.version() == 0 || isForgotten) {
             boolean mayAdopt =
                     proposal == null || bootstrap.mayAdoptTransitionFrom(from, theirs, proposal, descriptors);
@@ -170,19 +172,37 @@ public final class RingAdoption {
         return wasMember && !theirs.members().containsKey(self) && !hasLeft;
     }
 
-    /**
-     * Whether this node took part in this transition before it lost its disk: it has proposed it, or a member is
-     * further than any can be before all are PREPARED.
-     */
-    private boolean hasForgottenTransition(Proposal theirs, SortedMap<NodeId, MemberDescriptor> descriptors) {
-        if (transition.proposal() != null
-                || theirs.isWithdrawal()
-                || theirs.excluded().contains(self)) {
+    /** Whether this node took part in this transition before it lost its disk, or went back to a snapshot. */
+    private boolean hasForgottenTransition(
+            Proposal theirs, NodeId from, SortedMap<NodeId, MemberDescriptor> descriptors) {
+        if (theirs.isWithdrawal() || theirs.excluded().contains(self)) {
             return false;
         }
+        // This node has proposed a rival since. It goes back only if no member is left that could follow it.
+        if (transition.proposal() instanceof Proposal mine) {
+            return mine.supersedes(theirs)
+                    && !transition.isLocked()
+                    && !mine.excluded().contains(from)
+                    && areAllOthersReady(theirs, descriptors);
+        }
+        // Copying begins only when all members are PREPARED, so this node must have been.
         return theirs.proposer().equals(self)
                 || descriptors.values().stream()
                         .anyMatch(member -> !member.id().equals(self) && hasCopiedFor(theirs, member.progress()));
+    }
+
+    /** Whether the proposal needs this node, and all others that it needs read from its owners. */
+    private boolean areAllOthersReady(Proposal proposal, SortedMap<NodeId, MemberDescriptor> descriptors) {
+        SortedSet<NodeId> others = new TreeSet<>(transition.settled().memberIds());
+        others.addAll(Objects.requireNonNull(proposal.target()).memberIds());
+        others.removeAll(proposal.excluded());
+        return others.remove(self)
+                && !others.isEmpty()
+                && others.stream()
+                        .allMatch(node -> descriptors.get(node) instanceof MemberDescriptor member
+                                && member.progress().settled() == proposal.base()
+                                && proposal.id().equals(member.progress().proposal())
+                                && member.progress().phase() == Phase.READY);
     }
 
     /** Whether a member has received partitions for this change, or for another with its number. */

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells operators which members a transition waits for, and what they can do. Nobody goes on until all have reached the
- * same phase, so the blockers are those in the lowest one.
+ * same phase, so the blockers are those in the lowest one, and those that are down.
  */
 public final class TransitionBlockers {
     private TransitionBlockers() {}
@@ -54,7 +54,20 @@ public final class TransitionBlockers {
                         + wayOut(node, topology, liveness));
             }
         }
+        // A member that is down may be ahead of the slowest, but they may be waiting for its data, or will wait for it.
+        for (NodeId node : topology.requiredMembers()) {
+            int reached = reached(progressOfAll.get(node), proposal);
+            boolean isReady = reached == 1 + Phase.READY.ordinal();
+            if (reached > leastReached && !isReady && isDown(node, liveness)) {
+                lines.add(line(node, target.version(), reached, progressOfAll.get(node), liveness.get(node))
+                        + wayOut(node, topology, liveness));
+            }
+        }
         return lines;
+    }
+
+    private static boolean isDown(NodeId node, SortedMap<NodeId, Liveness> liveness) {
+        return liveness.getOrDefault(node, Liveness.DOWN).state() == Liveness.State.DOWN;
     }
 
     /**
@@ -74,8 +87,7 @@ public final class TransitionBlockers {
     }
 
     private static String wayOut(NodeId node, Topology topology, SortedMap<NodeId, Liveness> liveness) {
-        Predicate<NodeId> isDown =
-                member -> liveness.getOrDefault(member, Liveness.DOWN).state() == Liveness.State.DOWN;
+        Predicate<NodeId> isDown = member -> isDown(member, liveness);
         boolean mayCancel = topology.phase() instanceof Phase phase && phase.compareTo(Phase.LOCKED) < 0;
         if (isDown.test(node) && mayCancel && !topology.settled().members().containsKey(node)) {
             // A joining node has died. A plan that removes it would change nothing, and be refused.

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *       that P excludes, or that only the rival adds to the ring, never had a lock to give up.
  *   <li>A phase counts only under exactly the same {@link Proposal.Id}, exclusions included. So a member that completes
  *       a change without a dead member knows that the others do not wait for that member either.
- *   <li>A member that has seen all others LOCKED never leaves, whatever it receives.
+ *   <li>A member that has seen all others LOCKED leaves only after two of them have, which takes a lost disk.
  * </ul>
  */
 public class TransitionRules {
@@ -74,6 +74,10 @@ public class TransitionRules {
         if (phase == null) {
             return work.caughtUp() ? Step.PREPARE : Step.WAIT;
         }
+        // This member has seen all others LOCKED. One may have forgotten that since, and needs to see it READY.
+        if (phase == Phase.LOCKED && isReadingNew) {
+            return work.caughtUp() ? Step.CONFIRM : Step.WAIT;
+        }
         if (leastPhase == null || !leastPhase.isAtLeast(phase)) {
             return Step.WAIT;
         }
@@ -85,12 +89,7 @@ public class TransitionRules {
                 yield work.receivedAll() ? Step.RECEIVE : Step.WAIT;
             }
             case RECEIVED -> Step.LOCK;
-            case LOCKED -> {
-                if (!isReadingNew) {
-                    yield Step.READ;
-                }
-                yield work.caughtUp() ? Step.CONFIRM : Step.WAIT;
-            }
+            case LOCKED -> Step.READ;
             case READY -> Step.SETTLE;
         };
     }
@@ -119,10 +118,13 @@ public class TransitionRules {
     /**
      * Whether this member may leave {@code proposal}, which it uses, for {@code higher}.
      *
-     * <p>Before it is LOCKED it always may, and once it reads from the new owners it never may. In between it may only
-     * if a required member has switched to a higher proposal, so that this one can no longer complete. Members publish
-     * only ids, and another id with the same number may just have further exclusions. So it counts only if it is that
-     * of {@code higher}.
+     * <p>Before it is LOCKED it always may. Then it may only if a required member has switched to a higher proposal, so
+     * that this one can no longer complete. Once it reads from the new owners, all were LOCKED, so a member that has
+     * switched has lost its lock with its disk, and the change may have settled elsewhere. But a second one has
+     * followed before it was READY, which shows that nobody has settled it.
+     *
+     * <p>Members publish only ids, and another id with the same number may just have further exclusions. So it counts
+     * only if it is that of {@code higher}.
      *
      * @param isLocked it is LOCKED, or may have been before it lost its disk
      */
@@ -135,18 +137,12 @@ public class TransitionRules {
         if (!isLocked) {
             return true;
         }
-        if (topology.phase() == Phase.READY) {
-            return false;
-        }
-        for (NodeId node : topology.requiredMembers()) {
-            TransitionProgress progress = progressOfAll.getOrDefault(node, TransitionProgress.NONE);
-            Proposal.Id theirs = progress.proposal();
-            if (theirs != null
-                    && progress.settled() == proposal.base()
-                    && (theirs.hasHigherNumber(proposal.id()) || theirs.equals(higher.id()))) {
-                return true;
-            }
-        }
-        return false;
+        long switched = topology.requiredMembers().stream()
+                .map(node -> progressOfAll.getOrDefault(node, TransitionProgress.NONE))
+                .filter(progress -> progress.settled() == proposal.base()
+                        && progress.proposal() instanceof Proposal.Id theirs
+                        && (theirs.hasHigherNumber(proposal.id()) || theirs.equals(higher.id())))
+                .count();
+        return switched >= (topology.phase() == Phase.READY ? 2 : 1);
     }
 }

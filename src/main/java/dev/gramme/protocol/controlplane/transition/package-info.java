@@ -45,6 +45,10 @@
  * planes use a proposal only once it is there. Otherwise a crash could bring back the proposal before, whose new owners
  * lack what was written meanwhile.
  *
+ * <p><b>A member on a snapshot</b> of its disk may have forgotten its lock. So a node that has started proposes nothing
+ * until it has heard from another member. If a rival arises anyway, LOCKED members follow it, and READY ones do once
+ * two have left. If all others are READY, the member returns to their proposal as one with an empty disk would.
+ *
  * <p><b>A member that is permanently gone</b> is excluded by an operator ({@code remove --force}, {@code replace}),
  * even from a transition that is LOCKED. Exclusions only grow, and they are part of the proposal's id. A phase counts
  * only under exactly the same id, so all members that complete a transition agree on the members that they did not wait

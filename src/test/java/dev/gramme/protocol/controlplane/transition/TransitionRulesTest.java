@@ -29,6 +29,12 @@ class TransitionRulesTest {
                 .isEqualTo(TransitionRules.Step.WAIT);
     }
 
+    @Test
+    void a_member_that_reads_from_the_new_owners_becomes_ready_although_another_has_forgotten_the_change() {
+        assertThat(UNANIMITY.next(Phase.LOCKED, true, true, new TransitionRules.Work(true, true), null))
+                .isEqualTo(TransitionRules.Step.CONFIRM);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 4})
     void the_slowest_member_holds_back_all_others(int slowest) {
@@ -51,6 +57,9 @@ class TransitionRulesTest {
         report(four.id(2), lower.base(), higher, Phase.PREPARED);
         assertThat(mayAbandon(Phase.LOCKED)).isTrue();
         assertThat(mayAbandon(Phase.READY)).as("it reads from the new owners").isFalse();
+
+        report(four.id(3), lower.base(), higher, Phase.PREPARED);
+        assertThat(mayAbandon(Phase.READY)).as("a second member has left").isTrue();
     }
 
     private boolean mayAbandon(Phase phase) {
