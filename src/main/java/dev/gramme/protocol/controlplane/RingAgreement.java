@@ -231,7 +231,7 @@ public final class RingAgreement {
         return persister.error();
     }
 
-    /** Whether this node has a cluster's first ring, and knows of no proposal to change it, not even a withdrawn one. */
+    /** Whether this node has a cluster's first ring, and knows of no proposal, not even a withdrawn one. */
     public boolean isFirstRingUnchanged() {
         return transition.settled().version() == 1 && transition.proposal() == null;
     }

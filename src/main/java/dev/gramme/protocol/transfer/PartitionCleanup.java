@@ -96,7 +96,7 @@ public final class PartitionCleanup {
             // whether the owners have all that it holds. So it does not rely on that.
             filledByOwners.set(
                     p, !isOwned && !next.latest().isEvicted(self) && (filledByOwners.get(p) || isGainedEmpty));
-            // This node once ran alone or was removed, and has rejoined the cluster. It may hold writes that no owner
+            // This node was rolled back or removed, and has rejoined the cluster. It may hold writes that no owner
             // has, so it must hand the data off before it drops it.
             boolean mayHaveLoneWrites = hasRejoined && !filledByOwners.get(p) && transferStore.holds(p);
             boolean mayHaveLastCopy = (isStart || next.gains(self, p)) && (mayHaveLoneWrites || hasSoleOwner);

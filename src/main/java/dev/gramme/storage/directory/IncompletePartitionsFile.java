@@ -61,7 +61,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
 
     private volatile IntConsumer onComplete = partition -> {};
     /**
-     * Whether this node held data when it entered a ring anew, as after it had founded one of its own or been removed.
+     * Whether this node held data when it entered a ring anew, as after it was rolled back or removed.
      * It may be the only one with some of those writes, so it hands each partition to its owners before dropping it.
      */
     private volatile boolean hasRejoined;

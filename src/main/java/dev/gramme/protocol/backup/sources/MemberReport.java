@@ -21,7 +21,7 @@ public record MemberReport(
         NodeId id, String clusterId, Ring settled, @Nullable Ring target, Set<Integer> handsOff) {
     /**
      * Returns the partitions that a node does not own, but of which it may hold the only copy of a write, as after it
-     * has lost its disk and served alone. A backup can't read those writes until their owners have them.
+     * has served by an outdated ring. A backup can't read those writes until their owners have them.
      */
     public static List<Integer> mustHandOff(
             NodeId self, Ring settled, IncompletePartitions losses, IntPredicate holds) {

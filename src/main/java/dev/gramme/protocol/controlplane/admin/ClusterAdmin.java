@@ -315,7 +315,7 @@ public final class ClusterAdmin {
                 });
     }
 
-    /** Makes a proposal above all that are known here and returns {@code answer}, unless {@link ProposalRules} refuse. */
+    /** Outbids all known proposals and returns {@code answer}, unless the {@link ProposalRules} refuse that. */
     private ClusterCommandOutcome outbid(
             @Nullable Ring target,
             SortedSet<NodeId> excluded,

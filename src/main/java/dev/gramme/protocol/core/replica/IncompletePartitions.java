@@ -54,8 +54,8 @@ public interface IncompletePartitions {
     void markAllIncomplete(long epoch);
 
     /**
-     * Whether {@link #markAllIncomplete} was ever called while this directory held data, as after the node had founded
-     * a ring of its own or been removed. It may have accepted writes alone until then, in any partition, and hold their
+     * Whether {@link #markAllIncomplete} was ever called while this directory held data, as after the node was rolled
+     * back to an earlier ring, or removed. It may have accepted writes alone until then, in any partition, and hold their
      * only copy. So the node hands a partition to its owners before it drops it.
      */
     default boolean hasRejoined() {
