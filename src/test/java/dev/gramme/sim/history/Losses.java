@@ -89,8 +89,8 @@ public final class Losses {
     private final Removals removals = new Removals(this);
     private @Nullable Disks disks;
 
-    /** When a node last gave up a change of a ring with sole owners, because it was cancelled or superseded. */
-    private long abandonedNanos = Long.MIN_VALUE;
+    /** When nodes gave up a change of a ring with sole owners, because it was cancelled or superseded. */
+    private final TreeSet<Long> abandonedNanos = new TreeSet<>();
 
     private long convergedNanos = NEVER;
 
@@ -148,6 +148,7 @@ public final class Losses {
     public @Nullable Excuse excuseForLosing(Predicate<Holdings> holders, int w, long invokedNanos, long answeredNanos) {
         int lostDisks = lostDisks(holders, invokedNanos, Long.MAX_VALUE);
         if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, Long.MAX_VALUE)
+                || isLostAfterAbandonedGrowth(holders, invokedNanos)
                 || isOvertakenByPurge(holders, invokedNanos, Long.MAX_VALUE)) {
             return Excuse.COPIES_LOST;
         }
@@ -228,6 +229,7 @@ public final class Losses {
         boolean isSoleOwnerLost = lostDisks > 0 && disks != null && disks.hadSoleOwnersSince(readFromNanos);
         if (lostDisks >= copiesAtRisk(holders, w, invokedNanos, readNanos)
                 || isSoleOwnerLost
+                || isLostAfterAbandonedGrowth(holders, invokedNanos)
                 || isStranded(holders, invokedNanos, readFromNanos, readNanos)
                 || rollbacks.hide(holders, invokedNanos, readFromNanos, readNanos, lostDisks > 1)
                 || isOvertakenByPurge(holders, invokedNanos, readNanos)) {
@@ -242,9 +244,15 @@ public final class Losses {
      * be outdated ({@code repair-and-scrub.md}).
      */
     private boolean isStranded(Predicate<Holdings> holders, long invokedNanos, long readFromNanos, long readNanos) {
-        return abandonedNanos >= invokedNanos
+        return abandonedNanos.ceiling(invokedNanos) != null
                 && readFromNanos < convergedNanos
                 && hasSoleOwnerLost(holders, invokedNanos, readNanos);
+    }
+
+    /** Whether the only owner of a write lost it after the other nodes had been told to drop their copies. */
+    private boolean isLostAfterAbandonedGrowth(Predicate<Holdings> holders, long invokedNanos) {
+        return abandonedNanos.ceiling(invokedNanos) instanceof Long abandoned
+                && hasSoleOwnerLost(holders, abandoned, Long.MAX_VALUE);
     }
 
     /**
@@ -278,7 +286,7 @@ public final class Losses {
 
     /** Records that a node gives up a change of a ring in which each key has a single owner. */
     public void recordAbandonedGrowth(long nowNanos) {
-        abandonedNanos = nowNanos;
+        abandonedNanos.add(nowNanos);
     }
 
     /** Records that the faults are over, and all copies have reached their owners. */

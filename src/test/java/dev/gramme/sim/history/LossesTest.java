@@ -109,6 +109,17 @@ class LossesTest {
     }
 
     @Test
+    void a_write_is_lost_with_its_sole_owner_if_the_growth_was_abandoned_before() {
+        losses.inspectDisksWith(new OtherOwner(false, 12));
+        lose("n1", KEY, WRITE);
+        losses.recordAbandonedGrowth(11);
+        assertThat(excuseAt(2)).isNull();
+
+        losses.recordAbandonedGrowth(5);
+        assertThat(excuseAt(2)).isEqualTo(Excuse.COPIES_LOST);
+    }
+
+    @Test
     void copies_that_a_missed_purge_discards_are_excused_only_if_the_sole_owner_had_lost_that_write() {
         losses.inspectDisksWith(new OtherOwner(false, 12));
         losses.recordDiscardedOutsideRing(HELD, 5);
