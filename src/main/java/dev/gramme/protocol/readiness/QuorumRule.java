@@ -53,6 +53,10 @@ public final class QuorumRule {
             long nowNanos) {
         Set<NodeId> members = view.topology().requiredMembers();
         Set<NodeId> refused = refusals(view, cluster).keySet();
+        // This node has lost its disk and founded a second cluster. Its quorums are complete, but of the wrong ring.
+        if (members.size() == 1 && view.serves(self) && cluster.rejectedPeers().isShutOut()) {
+            return new TreeSet<>(refused);
+        }
         SortedSet<NodeId> side = new TreeSet<>(Set.of(self));
         SortedSet<NodeId> apart = new TreeSet<>();
         if (!hasServed) {

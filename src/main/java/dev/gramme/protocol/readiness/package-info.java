@@ -9,7 +9,8 @@
  * alike in that count. It follows that:
  *
  * <ul>
- *   <li>A node that completes its quorums is never made unready by others.
+ *   <li>A node that completes its quorums is never made unready by others, unless it is a wiped founder that a
+ *       running member of its former cluster recognises.
  *   <li>A peer's death makes nobody unready, because the dead show no signs of life. Neither does a complete network
  *       partition, which looks the same.
  *   <li>Of two sides that refuse each other, only the smaller one gives way.

@@ -9,8 +9,10 @@ import dev.gramme.protocol.controlplane.ControlCluster.Process;
 import dev.gramme.protocol.controlplane.ControlCluster.Setup;
 import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.identity.RejectedPeers;
+import dev.gramme.protocol.readiness.QuorumRule;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,8 +96,22 @@ class WipedFounderTest extends EvictionFixture {
         assertThat(cluster.running()).hasSize(3).allSatisfy(process -> {
             RejectedPeers rejected = process.snapshot().rejectedPeers();
             assertThat(rejected.problem().orElseThrow()).contains("If n1 has lost its disk", "export", "--seeds");
-            assertThat(rejected.isShutOut()).as("%s", process.id).isEqualTo(process.equals(wiped));
         });
+    }
+
+    @Test
+    void only_the_founder_is_unready_while_it_stays_apart() {
+        grow(Growth.SETTLED);
+        Process wiped = foundAgain(Setup.USUAL, /* storedBytes= */ 1);
+
+        assertThat(cluster.running()).filteredOn(this::givesWay).containsExactly(wiped);
+    }
+
+    private boolean givesWay(Process process) {
+        long nanos = cluster.now().nanos();
+        return !new QuorumRule(process.id, nanos)
+                .sample(process.plane.view(), process.snapshot(), new TreeMap<>(), /* pingIntervalNanos= */ 0, nanos)
+                .isEmpty();
     }
 
     @ParameterizedTest
