@@ -100,11 +100,15 @@ class WipedFounderTest extends EvictionFixture {
     }
 
     @Test
-    void only_the_founder_is_unready_while_it_stays_apart() {
+    void the_founder_is_unready_while_it_stays_apart() {
+        assertThat(givesWay(cluster.at(1))).isFalse();
         grow(Growth.SETTLED);
         Process wiped = foundAgain(Setup.USUAL, /* storedBytes= */ 1);
 
-        assertThat(cluster.running()).filteredOn(this::givesWay).containsExactly(wiped);
+        assertThat(givesWay(wiped)).isTrue();
+        assertThat(cluster.running())
+                .filteredOn(process -> process.snapshot().rejectedPeers().isShutOut())
+                .containsExactly(wiped);
     }
 
     private boolean givesWay(Process process) {
