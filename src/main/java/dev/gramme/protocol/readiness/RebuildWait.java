@@ -6,6 +6,7 @@ import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.message.cluster.NodeLoad;
 import dev.gramme.protocol.readiness.Readiness.Situation;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -39,7 +40,7 @@ final class RebuildWait {
     }
 
     boolean needsReports(Situation node) {
-        return !node.rebuild().isDone() && !hasMetIntactMember(node);
+        return !node.rebuild().isDone() && !isClusterNew(node) && intact.isEmpty();
     }
 
     void probe(Situation node, SortedMap<NodeId, Optional<NodeLoad>> reports) {
@@ -58,7 +59,13 @@ final class RebuildWait {
         }
         reports.forEach((member, report) -> report.ifPresent(load -> note(member, load, node)));
         boolean isStalled = node.uptimeNanos() - progressNanos >= StartupWait.MAX_NANOS;
-        isOver |= isStalled && node.quorums().isComplete() && doAllLackData(node);
+        if (!isOver && isStalled && node.quorums().isComplete()) {
+            if (isClusterNew(node)) {
+                lacking.addAll(reachedMembers(node));
+                intact.clear();
+            }
+            isOver = lacking.containsAll(reachedMembers(node));
+        }
         isOver &= !hasMetIntactMember(node);
     }
 
@@ -84,16 +91,19 @@ final class RebuildWait {
                 .count();
     }
 
-    /** Without an id, the members have never all met. One that calls itself complete has founded another ring. */
+    /** In a new cluster, a member that calls itself complete has only founded another ring. */
     private boolean hasMetIntactMember(Situation node) {
-        return node.hasClusterId() && !intact.isEmpty();
+        return !isClusterNew(node) && !intact.isEmpty();
     }
 
-    private boolean doAllLackData(Situation node) {
-        return !node.hasClusterId()
-                || node.view().topology().settled().memberIds().stream()
-                        .filter(member ->
-                                !member.equals(node.self()) && node.view().mayAnswer(member))
-                        .allMatch(lacking::contains);
+    /** Whether the members of the first ring have never all met. A node that joins may not know the id yet. */
+    private static boolean isClusterNew(Situation node) {
+        return !node.hasClusterId() && node.view().topology().latest().version() <= 1;
+    }
+
+    private static List<NodeId> reachedMembers(Situation node) {
+        return node.view().topology().settled().memberIds().stream()
+                .filter(member -> !member.equals(node.self()) && node.view().mayAnswer(member))
+                .toList();
     }
 }

@@ -10,6 +10,7 @@ import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -141,6 +142,7 @@ public final class LastFindings {
     /** A member that runs but sends no report has not said that its problems are over, so they remain findings. */
     private Diagnosis withUnrefuted(Diagnosis diagnosis, Evidence evidence) {
         List<Diagnosis.Finding> all = new ArrayList<>(diagnosis.findings());
+        Set<Diagnosis.Finding> added = new HashSet<>();
         for (String member : evidence.unreported()) {
             if (isNamed(member, AWAY, all) || !(kept.get(member) instanceof Kept last)) {
                 continue;
@@ -149,7 +151,7 @@ public final class LastFindings {
                     + TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - last.atNanos)
                     + " s ago. It has sent none since.";
             for (Diagnosis.Finding finding : last.findings) {
-                if (!isNamed(member, Set.of(finding.rule()), diagnosis.findings())) {
+                if (!isNamed(member, Set.of(finding.rule()), diagnosis.findings()) && added.add(finding)) {
                     all.add(finding.alsoObserved(age));
                 }
             }

@@ -19,6 +19,7 @@ public final class MachineSensors implements AutoCloseable {
     static final int INTERVAL_SECONDS = 4;
 
     private static final int PEAK_SECONDS = 3;
+    private static final int THREAD_PEAK_SECONDS = 120;
 
     /** A node whose heap fits its container may use nearly all of it. */
     private static final double MAX_PLANNED_MEMORY_SHARE = 0.98;
@@ -28,6 +29,7 @@ public final class MachineSensors implements AutoCloseable {
     private final SocketTable sockets = new SocketTable();
     private final MachineRates rates = new MachineRates();
     private final Map<Integer, SocketTable.Connections> connections = new HashMap<>();
+    private final Samples threadCounts = new Samples(THREAD_PEAK_SECONDS);
     private final int httpPort;
     private final int bridgePort;
     private final Supplier<Use> inodes;
@@ -77,13 +79,19 @@ public final class MachineSensors implements AutoCloseable {
         sensors.watchResource(Vitals.Resource.INODES, 1, inodes, Inodes.REMEDY);
     }
 
+    /** Idle threads end, so a node that keeps hitting its limit is also below it at times. */
+    Use peakOfThreads(Use now, long nowNanos) {
+        threadCounts.add(now.used(), nowNanos);
+        return new Use(threadCounts.max(), now.limit());
+    }
+
     /** Call once a second, before the declared sensors are read. */
     Vitals.Machine sample(long nowNanos) {
         files = descriptors.read();
         if (nowNanos - dueNanos >= 0) {
             dueNanos = nowNanos + TimeUnit.SECONDS.toNanos(INTERVAL_SECONDS);
             connections.clear();
-            threads = kernel.threads();
+            threads = peakOfThreads(kernel.threads(), nowNanos);
             memory = unplanned(kernel.memory(), Runtime.getRuntime().maxMemory() >> 20);
             latest = rates.sample(
                     new MachineRates.Totals(

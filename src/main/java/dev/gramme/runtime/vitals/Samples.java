@@ -41,6 +41,10 @@ final class Samples {
         return values().min().orElse(0);
     }
 
+    long max() {
+        return values().max().orElse(0);
+    }
+
     long median() {
         return values().sorted().skip(samples.size() / 2).findFirst().orElse(0);
     }

@@ -36,6 +36,17 @@ class MachineSensorsTest {
     }
 
     @Test
+    void threads_stay_scarce_for_two_minutes_after_a_peak_unless_the_limit_is_raised() {
+        try (MachineSensors sensors = new MachineSensors(1, 2, () -> Use.UNKNOWN)) {
+            long minute = TimeUnit.MINUTES.toNanos(1);
+            sensors.peakOfThreads(new Use(46, 46), 0);
+            assertThat(sensors.peakOfThreads(new Use(40, 46), minute)).isEqualTo(new Use(46, 46));
+            assertThat(sensors.peakOfThreads(new Use(40, 500), minute)).isEqualTo(new Use(46, 500));
+            assertThat(sensors.peakOfThreads(new Use(40, 46), 2 * minute)).isEqualTo(new Use(40, 46));
+        }
+    }
+
+    @Test
     void a_container_with_version_1_sees_its_group_as_the_root() throws IOException {
         write("proc/self/cgroup", "2:cpu,cpuacct:/docker/abc\n0::/\n");
         write("sys/fs/cgroup/cpu/cpu.stat", "nr_periods 9\nnr_throttled 7\n");
