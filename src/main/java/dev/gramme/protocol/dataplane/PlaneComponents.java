@@ -160,7 +160,7 @@ final class PlaneComponents {
                 replica,
                 loads,
                 hedging,
-                new LocalProposer(acceptor, loopPartitions, settings.heapBytes(), settings.knobs()),
+                new LocalProposer(acceptor, loopPartitions, settings.heapBytes()),
                 topology.epoch());
 
         // The purge of tombstones.

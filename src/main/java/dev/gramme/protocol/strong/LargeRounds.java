@@ -2,8 +2,6 @@ package dev.gramme.protocol.strong;
 
 import dev.gramme.model.request.ByteBudget;
 import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.core.Knob;
-import dev.gramme.protocol.core.Knobs;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -17,23 +15,20 @@ import org.jspecify.annotations.Nullable;
  * state. {@link LocalProposer} reserves memory here before it starts a round, and a key that gets none waits in line.
  */
 final class LargeRounds {
-    private static final Knob BASE_BYTES = new Knob("memory of large rounds", 8 << 20, 1);
+    private static final long BASE_BYTES = 8 << 20;
 
     /** The rounds of states up to this size never wait, so that a few large keys can't hold up all others. */
-    private static final Knob SMALL_BYTES = new Knob("state of a small round", 64 << 10, 64);
+    private static final long SMALL_BYTES = 64 << 10;
 
     /** Used only for lookups. */
     private final Map<Key, ByteBudget.Share> held = new HashMap<>();
 
     private final SequencedSet<Key> waiting = new LinkedHashSet<>();
     private final ByteBudget budget;
-    private final int smallBytes;
 
     /** The data loops divide the scaled budget, but each gets at least {@link #BASE_BYTES}. */
-    LargeRounds(long heapBytes, int loops, Knobs knobs) {
-        int baseBytes = knobs.of(BASE_BYTES);
-        this.smallBytes = knobs.of(SMALL_BYTES);
-        this.budget = new ByteBudget(Math.max(baseBytes, ByteBudget.scaled(baseBytes, heapBytes) / loops));
+    LargeRounds(long heapBytes, int loops) {
+        this.budget = new ByteBudget(Math.max(BASE_BYTES, ByteBudget.scaled(BASE_BYTES, heapBytes) / loops));
     }
 
     /** Returns false if the key must wait. Its retries do not read the state again, which may have megabytes. */
@@ -42,7 +37,7 @@ final class LargeRounds {
             return false;
         }
         long bytes = stateBytes.getAsLong();
-        if (bytes <= smallBytes) {
+        if (bytes <= SMALL_BYTES) {
             return true;
         }
         if (budget.isFull()) {

@@ -19,7 +19,6 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.replica.ReadResult;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -79,8 +78,8 @@ public final class LocalProposer implements Proposer {
     private final Map<Key, List<StrongCommand>> parked = new HashMap<>();
 
     /** @param acceptor casts this node's own votes, which a proposer always gets before it asks others */
-    public LocalProposer(Acceptor acceptor, LoopPartitions loopPartitions, long heapBytes, Knobs knobs) {
-        this.memory = new LargeRounds(heapBytes, loopPartitions.loops(), knobs);
+    public LocalProposer(Acceptor acceptor, LoopPartitions loopPartitions, long heapBytes) {
+        this.memory = new LargeRounds(heapBytes, loopPartitions.loops());
         this.pacedWrites = new PacedWrites(this, loopPartitions);
         this.acceptor = acceptor;
         this.laggingOwners = new LaggingOwners(acceptor);

@@ -27,7 +27,7 @@ final class RecentAnswers {
     static final int MAX_BYTES = 4_096;
 
     /** Enough for all commands of one proposal. */
-    private static final int MAX_FINGERPRINTS = Round.MAX_COMMANDS.usual();
+    private static final int MAX_FINGERPRINTS = Round.MAX_COMMANDS;
 
     private static final int ROW_BYTES = 16;
     private static final int ROW_CONTENT_BYTES = 12;

@@ -16,7 +16,6 @@ import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.hedge.RequestKind;
@@ -50,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * with each vote ({@link #replied}) and timer ({@link #wake}), and {@link #advance} chooses the next step.
  */
 final class Round extends Operation {
-    static final Knob MAX_COMMANDS = new Knob("commands in a round", 256, 1);
+    static final int MAX_COMMANDS = 256;
 
     private enum Phase {
         /** Before the first poll, or between two. */
@@ -227,7 +226,7 @@ final class Round extends Operation {
                 event.now().wallMillis());
         // A command that came after the lease had ended may follow the beginning of a history that this node has
         // missed. It waits for a further poll.
-        while (outcomes.size() < Math.min(commands.size(), event.knob(MAX_COMMANDS))
+        while (outcomes.size() < Math.min(commands.size(), MAX_COMMANDS)
                 && !machine.isFull()
                 && commands.get(outcomes.size()).isCoveredByLease()) {
             StrongCommand next = commands.get(outcomes.size());

@@ -141,7 +141,7 @@ class ReturnedItemsTest {
         Value small = new Value.Text("x".repeat(100));
         ProposedAnswers own = new ProposedAnswers();
         StrongKeyMachine round = afterTaking(small, own);
-        for (int i = 1; i < Round.MAX_COMMANDS.usual(); i++) {
+        for (int i = 1; i < Round.MAX_COMMANDS; i++) {
             round.carryOut(put("later" + i, small));
         }
 
@@ -168,7 +168,7 @@ class ReturnedItemsTest {
         ProposedAnswers own = new ProposedAnswers();
         StrongKeyMachine round = machine(VersionSet.EMPTY);
         round.carryOut(command, cluster.wallMillis(), own);
-        for (int i = 1; i < Round.MAX_COMMANDS.usual(); i++) {
+        for (int i = 1; i < Round.MAX_COMMANDS; i++) {
             round.carryOut(patch("later" + i, "b"));
         }
 
