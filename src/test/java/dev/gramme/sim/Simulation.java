@@ -252,8 +252,10 @@ public final class Simulation {
 
     private void setUpBuckets() {
         setUpBucket(Bucket.LAST_WRITE_WINS, ConflictPolicy.LAST_WRITE_WINS);
-        if (cluster.bucketQuorums().of(Bucket.SIBLINGS) != null) {
-            setUpBucket(Bucket.SIBLINGS, ConflictPolicy.SIBLINGS);
+        for (String bucket : List.of(Bucket.SIBLINGS, Bucket.CHOSEN)) {
+            if (cluster.bucketQuorums().of(bucket) != null) {
+                setUpBucket(bucket, ConflictPolicy.SIBLINGS);
+            }
         }
         if (cluster.scenario().has(Feature.DOCUMENTS)) {
             setUpLater(Bucket.DOCUMENTS, ConflictPolicy.MERGE);

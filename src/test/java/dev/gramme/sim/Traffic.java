@@ -11,6 +11,7 @@ import dev.gramme.sim.checks.RepeatsChangeNothing;
 import dev.gramme.sim.checks.TransactionsAreSerializable;
 import dev.gramme.sim.checks.history.ListingsAreComplete;
 import dev.gramme.sim.clients.Batcher;
+import dev.gramme.sim.clients.BucketQuorumClient;
 import dev.gramme.sim.clients.BulkDeleter;
 import dev.gramme.sim.clients.CatalogueClient;
 import dev.gramme.sim.clients.Client;
@@ -49,6 +50,7 @@ final class Traffic {
     private final BiConsumer<Class<?>, List<String>> report;
     private final List<StreamedBucket> streamed;
     private final List<Client> clients = new ArrayList<>();
+    private final BucketQuorumClient bucketQuorumClient;
     private final Lister lister;
     private final Batcher batcher;
     private final RecordBatcher recordBatcher;
@@ -73,6 +75,7 @@ final class Traffic {
         this.cluster = cluster;
         this.streamed = streamed;
         this.report = report;
+        this.bucketQuorumClient = new BucketQuorumClient(cluster);
         this.lister = new Lister(cluster);
         this.batcher = new Batcher(cluster);
         this.recordBatcher = new RecordBatcher(cluster);
@@ -108,6 +111,7 @@ final class Traffic {
         if (cluster.scenario().has(Feature.RECORDS)) {
             recordBatcher.begin();
         }
+        bucketQuorumClient.begin();
         undecided.begin();
         queried.ifPresent(QueriedTable::begin);
         if (deleter != null) {
@@ -136,6 +140,7 @@ final class Traffic {
 
     void finish() {
         clients.forEach(Client::finish);
+        bucketQuorumClient.finish();
         lister.finish();
         undecided.finish();
         queried.ifPresent(QueriedTable::finish);

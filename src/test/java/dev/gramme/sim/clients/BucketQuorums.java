@@ -10,11 +10,12 @@ import dev.gramme.sim.scenario.Feature;
 import dev.gramme.sim.scenario.Scenario;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The R and W that an operator has chosen for the two plain buckets, with {@link Feature#BUCKET_QUORUMS}. Clients and
+ * The R and W that an operator has chosen for the plain buckets, with {@link Feature#BUCKET_QUORUMS}. Clients and
  * the history go on using numbers. A request leaves a number out if it is the bucket's, and names any other, so a node
  * that treats the two ways differently breaks the history's promises.
  */
@@ -23,24 +24,25 @@ public final class BucketQuorums {
     public record Choice(int r, int w) {}
 
     private final SimCluster cluster;
-    private final Map<String, Choice> byBucket;
+    private final Map<String, Choice> byBucket = new TreeMap<>();
 
     public BucketQuorums(SimCluster cluster) {
         this.cluster = cluster;
         Randomness dice = cluster.random().fork("bucket quorums");
-        int n = cluster.scenario().replicas();
-        List<Choice> choices = List.of(new Choice(1, n), new Choice(1, n), new Choice(n, 1), new Choice(1, 1));
-        this.byBucket = areChosenIn(cluster.scenario())
-                ? Map.of(Bucket.SIBLINGS, dice.pick(choices), Bucket.LAST_WRITE_WINS, dice.pick(choices))
-                : Map.of();
-    }
-
-    /** A listing asks enough owners to meet the bucket's W, so it would miss the writes that name a smaller one. */
-    private static boolean areChosenIn(Scenario scenario) {
-        return scenario.has(Feature.BUCKET_QUORUMS)
-                && !scenario.changesReplicas()
-                && Stream.of(Feature.LISTINGS, Feature.RECORDS, Feature.BACKGROUND_DELETES)
-                        .noneMatch(scenario::has);
+        Scenario scenario = cluster.scenario();
+        int n = scenario.replicas();
+        if (!scenario.has(Feature.BUCKET_QUORUMS) || scenario.changesReplicas()) {
+            return;
+        }
+        List<Choice> overlapping = List.of(new Choice(1, n), new Choice(1, n), new Choice(n, 1));
+        byBucket.put(Bucket.CHOSEN, dice.pick(overlapping));
+        // A listing asks enough owners to meet the bucket's W, so it would miss the writes that name a smaller one.
+        if (Stream.of(Feature.LISTINGS, Feature.RECORDS, Feature.BACKGROUND_DELETES)
+                .noneMatch(scenario::has)) {
+            for (String bucket : List.of(Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS)) {
+                byBucket.put(bucket, dice.chance(0.25) ? new Choice(1, 1) : dice.pick(overlapping));
+            }
+        }
     }
 
     /** Returns null if the bucket has the usual quorums. */

@@ -57,7 +57,7 @@ public final class Client {
     private final RecordedRequests requests;
     private final boolean strict;
     private final int strictR;
-    private final boolean prefersBucketQuorums;
+    private final int strictW;
     private final boolean isLocal;
     private final boolean getsShortContexts;
     /** Has a stream of its own, so that times to live do not shift other random decisions. */
@@ -86,8 +86,8 @@ public final class Client {
         this.workload = cluster.workload();
         this.strict = random.chance(workload.strictShare());
         int replicas = cluster.scenario().replicas();
-        this.prefersBucketQuorums = random.chance(0.7);
-        this.strictR = prefersBucketQuorums ? cluster.bucketQuorum() : 1 + random.below(replicas);
+        this.strictR = random.chance(0.7) ? cluster.bucketQuorum() : 1 + random.below(replicas);
+        this.strictW = replicas + 1 - strictR;
         this.isLocal = number % 2 == 0;
         this.getsShortContexts = number % 3 == 1;
     }
@@ -248,16 +248,15 @@ public final class Client {
 
     private RequestOptions options(NodeProcess process, Key key, CausalPast past) {
         return cluster.sites()
-                .adapted(cluster.quorums().inBucket(key, process.node(), optionsInOneSite(key, past)), isLocal);
+                .adapted(cluster.quorums().inBucket(key, process.node(), optionsInOneSite(past)), isLocal);
     }
 
-    private RequestOptions optionsInOneSite(Key key, CausalPast past) {
+    private RequestOptions optionsInOneSite(CausalPast past) {
         int timeoutMillis = List.of(700, 1_500, 3_000).get(random.below(3));
         if (strict) {
-            BucketQuorums.Choice quorums = strictQuorums(key);
             return RequestOptions.STRICT
-                    .withR(quorums.r())
-                    .withW(quorums.w())
+                    .withR(strictR)
+                    .withW(strictW)
                     .withTimeoutMillis(timeoutMillis)
                     .withPreferred(past.fastest());
         }
@@ -268,15 +267,6 @@ public final class Client {
                 .withQuorum(random.chance(0.1) ? Quorum.STRICT : Quorum.SLOPPY)
                 .withTimeoutMillis(timeoutMillis)
                 .withPreferred(past.fastest());
-    }
-
-    private BucketQuorums.Choice strictQuorums(Key key) {
-        int replicas = cluster.scenario().replicas();
-        return prefersBucketQuorums
-                        && cluster.bucketQuorums().of(key.bucket()) instanceof BucketQuorums.Choice chosen
-                        && chosen.r() + chosen.w() > replicas
-                ? chosen
-                : new BucketQuorums.Choice(strictR, replicas + 1 - strictR);
     }
 
     /** Returns 0 for the usual quorum. */

@@ -13,6 +13,9 @@ public final class Bucket {
     public static final String SIBLINGS = "carts";
     public static final String LAST_WRITE_WINS = "caches";
 
+    /** Has siblings, and an R or W of N that overlaps with the other. */
+    public static final String CHOSEN = "tickets";
+
     /** Its documents have a history of their own: {@link Documents}. */
     public static final String DOCUMENTS = "profiles";
 

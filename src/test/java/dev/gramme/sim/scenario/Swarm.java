@@ -29,9 +29,9 @@ public final class Swarm {
             Map.entry(Feature.SLOW_READS, 0.4),
             Map.entry(Feature.SHORT_MEMORIES, 0.4),
             Map.entry(Feature.SMALL_PAGES, 0.4),
-            Map.entry(Feature.SMALL_KNOBS, 0.0),
-            Map.entry(Feature.BUCKET_QUORUMS, 0.0),
-            Map.entry(Feature.LONG_CONTEXTS, 0.0),
+            Map.entry(Feature.SMALL_KNOBS, 0.5),
+            Map.entry(Feature.BUCKET_QUORUMS, 0.7),
+            Map.entry(Feature.LONG_CONTEXTS, 0.15),
             Map.entry(Feature.LATE_TIMERS, 0.6),
             Map.entry(Feature.STEADY_CLIENT, 0.9),
             Map.entry(Feature.RARE_TICKS, 0.8),
@@ -46,12 +46,13 @@ public final class Swarm {
     private static final List<Double> FAULT_SHARES = List.of(0.02, 0.04, 0.08, 0.16);
 
     /** These are drawn equally often in all seeds, because few named scenarios have them, or none. */
-    private static final Set<Fault> FREQUENT = EnumSet.of(Fault.ROLLING_UPGRADE, Fault.DEAD_MEMBER, Fault.BROKEN_LINK);
+    private static final Set<Fault> FREQUENT =
+            EnumSet.of(Fault.ROLLING_UPGRADE, Fault.DEAD_MEMBER, Fault.BROKEN_LINK, Fault.EVICT);
 
     /** These aim at what the other faults bring about, so they come on top, also in a small seed. */
     private static final Set<Fault> ON_TOP = EnumSet.of(Fault.STRAGGLERS, Fault.SECOND_FAULTS);
 
-    private static final double ON_TOP_SHARE = 0.0;
+    private static final double ON_TOP_SHARE = 0.2;
 
     /** These need a cluster or a workload of a certain shape, so they come with their scenarios. */
     private static final Set<Fault> OF_SCENARIOS = EnumSet.of(
@@ -202,7 +203,10 @@ public final class Swarm {
             case DEAD_MEMBER -> nodes >= 3 && !scenario.changesReplicas();
             case FOREIGN_VOLUMES ->
                 nodes >= 3 && !scenario.hasPods() && Collections.disjoint(scenario.faults(), EMPTY_DIRECTORIES);
-            case EVICT, EVICT_AUTOMATICALLY -> scenario.replicas() >= Eviction.MIN_REPLICAS;
+            // With too few members, the run would only wait for an eviction. The automatic kind tests the refusal.
+            case EVICT ->
+                scenario.replicas() >= Eviction.MIN_REPLICAS && scenario.nodes().high() > Eviction.MIN_REPLICAS;
+            case EVICT_AUTOMATICALLY -> scenario.replicas() >= Eviction.MIN_REPLICAS;
             case RETURN_AFTER_REMOVAL, ABSENCES_IN_TURN, CUT_OFF_OWNERS -> nodes > scenario.replicas();
             default -> true;
         };
