@@ -12,11 +12,11 @@ import java.util.Set;
 
 /**
  * Draws what a seed runs: any named scenario, plus a random subset of the features and of the faults (Groce et al.
- * 2012, "Swarm Testing"). Four in five seeds are small, because they cost less, and because many faults at once let
+ * 2012, "Swarm Testing"). Six in seven seeds are small, because they cost less, and because many faults at once let
  * hardly any request succeed.
  */
 public final class Swarm {
-    private static final double SMALL_SHARE = 0.8;
+    private static final double SMALL_SHARE = 6.0 / 7;
 
     /** A small seed adds faults only up to this number. Its named scenario may have more. */
     private static final int MAX_SMALL_FAULTS = 3;
