@@ -111,8 +111,8 @@ public final class ReplicaSelector {
     }
 
     /**
-     * This owner has started while the other owners are down, so nobody has told it whether its disk has missed a purge.
-     * If it has, and the fallback's disk too, both would later discard a version that this node has built on its
+     * This owner has started while the other owners are down, so nobody has told it whether its disk has missed a
+     * purge. If it has, and the fallback's disk too, both would later discard a version that this node has built on its
      * replica. A version that the fallback creates owes nothing to an old disk, and survives in its hint.
      */
     private static boolean mayHaveMissedPurge(CommandRequest request, ClusterState cluster, NodeId self) {
@@ -125,7 +125,9 @@ public final class ReplicaSelector {
                         .noneMatch(cluster.view()::isWritable);
     }
 
-    /** Whether this node {@linkplain #mayHaveMissedPurge may have missed a purge}, and the sender can stand in for it. */
+    /**
+     * Whether this node {@linkplain #mayHaveMissedPurge may have missed a purge}, and the sender can stand in for it.
+     */
     public static boolean leavesToFallback(CommandRequest request, NodeId sender, ClusterState cluster, NodeId self) {
         return mayHaveMissedPurge(request, cluster, self)
                 && !cluster.owns(sender, request.partition())

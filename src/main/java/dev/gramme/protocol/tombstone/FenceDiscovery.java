@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  * for all owners, and drops them only if an owner has purged something since that promise.
  *
  * <p>A member that starts also asks, but no request waits for an answer
- * ({@link PartitionFences#awaitsOwners}). It would hear of missed purges anyway; the sooner it does, the fewer writes it
- * must quarantine. It asks again if it learns of a ring without having seen the change: a node that founded the cluster
- * and has lost its disk starts with the cluster's first ring, whose owners may know nothing.
+ * ({@link PartitionFences#awaitsOwners}). It would hear of missed purges anyway; the sooner it does, the fewer writes
+ * it must quarantine. It asks again if it learns of a ring without having seen the change: a node that founded the
+ * cluster and has lost its disk starts with the cluster's first ring, whose owners may know nothing.
  */
 final class FenceDiscovery {
     static final int FIRST_RETRY_MILLIS = 50;

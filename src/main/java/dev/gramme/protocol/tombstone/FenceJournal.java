@@ -15,8 +15,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the steps of the purge protocol durable, for one data loop. It writes promises, purges and quarantines to the commit log, and updates {@link PartitionFences} as the writes end. Each
- * partition has at most one such log entry in flight. Not thread-safe.
+ * Makes the steps of the purge protocol durable, for one data loop. It writes promises, purges and quarantines to the
+ * commit log, and updates {@link PartitionFences} as the writes end. Each partition has at most one such log entry in
+ * flight. Not thread-safe.
  */
 final class FenceJournal {
     enum Kind {
