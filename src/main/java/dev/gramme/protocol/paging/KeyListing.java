@@ -48,7 +48,7 @@ public final class KeyListing {
     /** The first partition that this page lists from its beginning. The rest of an earlier one may be of any size. */
     private final int firstWholePartition;
 
-    /** What the partitions from {@link #firstWholePartition} on have added to the page. */
+    /** The entries of the page that come from {@link #firstWholePartition} or a later one. */
     private int entriesOfWhole;
 
     private long bytesOfWhole;
