@@ -180,6 +180,14 @@ groups:
           summary: "{{ $labels.instance }} can't purge tombstones"
           runbook_url: docs/alerts.md#purge-blocked
 
+      - alert: GrammeErasureLate
+        expr: max by (job) (gramme_erasure_late) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Deleted data may not be erased in time
+          runbook_url: docs/alerts.md#erasure-late
+
       - alert: GrammeStreamLag
         expr: max by (job) (gramme_changes_lag_seconds) > 15
         for: 5m

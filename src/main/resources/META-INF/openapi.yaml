@@ -1155,6 +1155,42 @@ paths:
               example: {node: n1, left: 384, exchanges: {equal: 0, repaired: 0, refused: 0, silent: 0, busy: 0, broken: 0, full: 0}, keysCompared: 0, keysRepairedHere: 0, keysRepairedThere: 0, bytes: 0}
         "400": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}
+  /v1/cluster/erasure:
+    get:
+      tags: [cluster]
+      operationId: erasure
+      summary: Show how far deleted data is erased
+      description: Everything that was deleted, replaced or had expired before `erasedBefore` is gone from the files of all nodes.
+      responses:
+        "200":
+          description: The watermark, and what holds it back.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ErasureStatus"}
+              example:
+                summary: everything deleted before 2026-11-20T10:00:00Z is erased
+                erasedBefore: "2026-11-20T10:00:00.250Z"
+                deadline: "2026-11-27T10:00:00.250Z"
+                late: false
+                lastRound: "2026-11-21T10:00:00Z"
+                nextRound: "2026-11-25T10:00:00.250Z"
+                holds:
+                  - {cause: tombstones, observed: "deleted or expired keys wait for their purge since 2026-11-20T10:00:00Z", remedy: "", blocking: false, bucket: customers, until: "2026-11-22T09:58:00Z"}
+        "503": {$ref: "#/components/responses/unavailable"}
+    post:
+      tags: [cluster]
+      operationId: eraseNow
+      summary: Erase deleted data now
+      description: All nodes begin a round as soon as they can. It has finished when `GET` shows a `lastRound` that is not before this response's `requested`.
+      responses:
+        "202":
+          description: The round was requested.
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ErasureStatus"}
+              example: {summary: erasure has no watermark yet, late: false, requested: "2026-11-21T10:00:00Z", holds: []}
+        "400": {$ref: "#/components/responses/bad"}
+        "503": {$ref: "#/components/responses/unavailable"}
   /v1/cluster/losses:
     get:
       tags: [cluster]

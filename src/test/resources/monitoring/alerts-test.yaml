@@ -366,6 +366,20 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'gramme_erasure_late{job="gramme",instance="a"}', values: 1+0x120}
+      - {series: 'gramme_erasure_late{job="gramme-healthy",instance="a"}', values: 0+0x120}
+    alert_rule_test:
+      - {alertname: GrammeErasureLate, eval_time: 14m}
+      - alertname: GrammeErasureLate
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: gramme}
+            exp_annotations:
+              summary: Deleted data may not be erased in time
+              runbook_url: docs/alerts.md#erasure-late
+
+  - interval: 1m
+    input_series:
       - {series: 'gramme_changes_lag_seconds{job="gramme",instance="a"}', values: 20+0x120}
       - {series: 'gramme_changes_lag_seconds{job="gramme-healthy",instance="a"}', values: 3+0x120}
     alert_rule_test:

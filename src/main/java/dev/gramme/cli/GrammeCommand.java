@@ -9,6 +9,7 @@ import dev.gramme.cli.bulk.ImportCommand;
 import dev.gramme.cli.capacity.CapacityCommand;
 import dev.gramme.cli.cluster.AcceptLossCommand;
 import dev.gramme.cli.cluster.ClusterGroup;
+import dev.gramme.cli.cluster.EraseCommand;
 import dev.gramme.cli.cluster.RepairCommand;
 import dev.gramme.cli.cluster.ScrubCommand;
 import dev.gramme.cli.cluster.StatusCommand;
@@ -61,6 +62,7 @@ import picocli.CommandLine.Model.CommandSpec;
             TopCommand.class,
             RepairCommand.class,
             ScrubCommand.class,
+            EraseCommand.class,
             AcceptLossCommand.class,
             ClusterGroup.class,
             TlsGroup.class,

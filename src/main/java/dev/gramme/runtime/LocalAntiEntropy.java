@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.api.cluster.ErasureStatus;
 import dev.gramme.api.cluster.Scrub;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
@@ -9,6 +10,7 @@ import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.RingAdmin;
+import dev.gramme.runtime.erasure.ErasureLoop;
 import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.metrics.ExchangeStatistics;
 import dev.gramme.runtime.metrics.OperatorReports;
@@ -34,8 +36,16 @@ final class LocalAntiEntropy implements AntiEntropy {
     private final DataLoops loops;
     private final NodeStorage storage;
     private final OperatorReports reports;
+    private final ErasureLoop erasure;
 
-    LocalAntiEntropy(NodeId self, RingAdmin ring, DataLoops loops, NodeStorage storage, OperatorReports reports) {
+    LocalAntiEntropy(
+            NodeId self,
+            RingAdmin ring,
+            DataLoops loops,
+            NodeStorage storage,
+            OperatorReports reports,
+            ErasureLoop erasure) {
+        this.erasure = erasure;
         this.self = self;
         this.ring = ring;
         this.loops = loops;
@@ -142,5 +152,15 @@ final class LocalAntiEntropy implements AntiEntropy {
     @Override
     public void cancelScrub() {
         storage.scrub().cancel();
+    }
+
+    @Override
+    public ErasureStatus erasure() {
+        return erasure.status();
+    }
+
+    @Override
+    public void eraseNow() {
+        erasure.request();
     }
 }

@@ -19,6 +19,7 @@ import dev.gramme.protocol.message.cluster.RingSnapshot;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.LocalProbes;
 import dev.gramme.runtime.doctor.NodeFacts;
+import dev.gramme.runtime.erasure.ErasureLoop;
 import dev.gramme.runtime.follow.AttemptFile;
 import dev.gramme.runtime.follow.FollowLoop;
 import dev.gramme.runtime.follow.PodObserver;
@@ -101,6 +102,7 @@ final class NodeParts {
     final Optional<FollowLoop> following;
     final StorageWatch storageWatch;
     final BackupAge backupAge;
+    final ErasureLoop erasure;
     final VitalsWatch vitals;
     final Absences absences = new Absences();
 
@@ -201,7 +203,15 @@ final class NodeParts {
         // Timers and background jobs.
         seeds = new SeedResolver(
                 membership.seeds(), names, addresses -> control.execute(new ControlEvent.SeedsResolved(addresses)));
-        antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());
+        erasure = new ErasureLoop(
+                settings.self(),
+                settings.eraseAfterMillis(),
+                settings.partitions(),
+                storage,
+                loops,
+                control::view,
+                reports);
+        antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports(), erasure);
         backupAge = new BackupAge(storage.lastBackupFile(), vertx);
         storageWatch = new StorageWatch(dataDirectory, storage, antiEntropy, metrics, vertx);
         environment.onNewView(storageWatch::logRebuild);
@@ -341,6 +351,7 @@ final class NodeParts {
         storage.scrub().setBudget(background.of(BackgroundWork.SCRUB));
         storage.scrub().setIntervalMillis(settings.scrubMillis());
         storage.setBackgroundBudgets(background);
+        erasure.start();
     }
 
     void registerMetrics(NodeMetrics metrics) {
@@ -358,6 +369,7 @@ final class NodeParts {
         environment.epochs().register(metrics);
         openAccess.register(metrics);
         backupAge.register(metrics);
+        erasure.register(metrics);
         following.ifPresent(loop -> loop.register(metrics));
         metrics.gauge(
                 "gramme.changes.lag.seconds",
@@ -367,6 +379,7 @@ final class NodeParts {
 
     /** Stops the seed resolver, the follow loop and the watches, then the loops, the bridge, and last the storage. */
     void close() {
+        erasure.close();
         vitals.close();
         seeds.close();
         following.ifPresent(FollowLoop::close);

@@ -12,6 +12,7 @@ import dev.gramme.runtime.beans.TransactionCoordinator;
 import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.doctor.NodeFacts;
 import dev.gramme.runtime.doctor.NodeProblem;
+import dev.gramme.runtime.doctor.Rule;
 import dev.gramme.runtime.follow.AutomaticEvictions;
 import dev.gramme.runtime.follow.FollowLoop;
 import dev.gramme.runtime.metrics.LoadMeters;
@@ -207,6 +208,7 @@ final class RunningNode {
 
     private NodeFacts facts() {
         List<NodeProblem> problems = parts.problemSources.forDoctor();
+        parts.erasure.problem().map(Rule.ERASURE_LATE::problem).ifPresent(problems::add);
         return NodeFacts.read(
                 parts.storage,
                 parts.environment.now().wallMillis(),

@@ -51,6 +51,7 @@ import org.jspecify.annotations.Nullable;
  * @param loops the number of data planes, among which the partitions are divided
  * @param repairMillis the time within which the node compares each partition with each of its other owners
  * @param collectAfterMillis how long tombstones are kept before they may be removed; 0 keeps them forever
+ * @param eraseAfterMillis the deadline for erasing deleted data from all files; 0 means only on demand
  * @param backgroundPace whether background work gives way to clients
  * @param hints the limits for the hints of one owner
  * @param scrubMillis the time within which the scrub reads everything on the disk once; 0 means only on demand
@@ -77,6 +78,7 @@ record ServerSettings(
         int loops,
         long repairMillis,
         long collectAfterMillis,
+        long eraseAfterMillis,
         BackgroundPace backgroundPace,
         HintLimits hints,
         long scrubMillis,
@@ -135,6 +137,7 @@ record ServerSettings(
                     loops,
                     config.get(Settings.REPAIR_INTERVAL).toMillis(),
                     config.get(Settings.COLLECT_AFTER).toMillis(),
+                    config.get(Settings.ERASE_AFTER).toMillis(),
                     config.get(Settings.BACKGROUND_PACE),
                     new HintLimits(
                             config.get(Settings.HINT_MEBIBYTES).asLongValue(),

@@ -177,6 +177,10 @@ public final class NodeStorage implements AutoCloseable {
         return engine.scrub;
     }
 
+    public FileErasure erasure() {
+        return engine.erasure;
+    }
+
     public FileStatus fileStatus() {
         return engine.compactor.status();
     }

@@ -52,6 +52,7 @@ final class StorageEngine {
     final SpaceMonitor space;
     final Scrub scrub;
     final FileWatch fileWatch;
+    final FileErasure erasure;
     private final LogRecovery.Result recovered;
     final LogWriter writer;
     private final Thread checkpointThread;
@@ -113,6 +114,7 @@ final class StorageEngine {
         this.scrub = new Scrub(directory, parts.count(), parts::exists, parts::task);
         this.scrubThread = daemon(scrub, "gramme-scrub-" + settings.node());
         this.fileWatch = new FileWatch(stores, writer, log, start.logEnd(), checkpointer, damageReport);
+        this.erasure = new FileErasure(this);
     }
 
     private static Thread daemon(Runnable task, String name) {
@@ -267,6 +269,7 @@ final class StorageEngine {
         try {
             if (clean) {
                 stores.incomplete().rewriteIfChanged();
+                erasure.saveCleanMark();
                 actorCounters.close();
                 directory.markClosed();
             }

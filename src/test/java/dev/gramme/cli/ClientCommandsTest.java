@@ -365,6 +365,7 @@ class ClientCommandsTest {
                         List.of(),
                         List.of(members),
                         List.of(),
+                        null,
                         null)),
                 StandardCharsets.UTF_8));
     }

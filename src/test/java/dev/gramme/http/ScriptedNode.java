@@ -1,5 +1,6 @@
 package dev.gramme.http;
 
+import dev.gramme.api.cluster.ErasureStatus;
 import dev.gramme.api.cluster.Scrub;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
@@ -44,6 +45,7 @@ public class ScriptedNode implements LocalNode, RingAdmin, AntiEntropy, ClusterL
     private PurgeStatistics purges;
     private ExchangeStatistics repairs;
     private Scrub scrub;
+    private @Nullable String erasureRequested;
     private Optional<Rejection> readyObstacle = Optional.empty();
     private NodeState state;
     private long uptimeNanos;
@@ -215,6 +217,33 @@ public class ScriptedNode implements LocalNode, RingAdmin, AntiEntropy, ClusterL
     @Override
     public synchronized Scrub scrub() {
         return scrub;
+    }
+
+    @Override
+    public synchronized ErasureStatus erasure() {
+        String watermark = "2023-11-14T22:13:20Z";
+        ErasureStatus.Hold tombstones = new ErasureStatus.Hold(
+                "tombstones",
+                "deleted or expired keys wait for their purge",
+                "",
+                false,
+                "customers",
+                "2023-11-15T22:13:20Z");
+        return new ErasureStatus(
+                "everything deleted before " + watermark + " is erased",
+                watermark,
+                "2023-11-21T22:13:20Z",
+                false,
+                watermark,
+                null,
+                erasureRequested,
+                null,
+                List.of(tombstones));
+    }
+
+    @Override
+    public synchronized void eraseNow() {
+        erasureRequested = "2023-11-14T22:13:20Z";
     }
 
     @Override

@@ -82,6 +82,17 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("query", "paging", "index", "table"));
         rules.add(stateMachineUses("changes", "outbox"));
         rules.add(stateMachineUses("watch", "changes"));
+        rules.add(stateMachineUses(
+                "erasure",
+                "replica",
+                "hints",
+                "outbox",
+                "index",
+                "strong",
+                "changes",
+                "transaction",
+                "deletion",
+                "tombstone"));
         rules.add(usesOnly("protocol.migration", List.of("model")));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));
         rules.add(stateMachineUses("strong", "coordinator", "replica"));

@@ -51,7 +51,10 @@ public record ClusterStatus(
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         List<Site> sites,
 
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvictedMember eviction) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvictedMember eviction,
+
+        @Schema(description = "Absent at a node that runs 0.9.") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        ErasureStatus erasure) {
     public ClusterStatus {
         sites = sites == null ? List.of() : sites;
     }

@@ -1,6 +1,7 @@
 package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.ClusterStatus;
+import dev.gramme.api.cluster.ErasureStatus;
 import dev.gramme.api.cluster.EvictedMember;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.PurgeSums;
@@ -37,6 +38,11 @@ final class StatusText {
             text.append(evicted.waitingFor().isEmpty() ? "" : "  waiting: " + evicted.waitingFor() + "\n");
         }
         text.append(waitingPurges(status.collection()));
+        if (status.erasure() instanceof ErasureStatus erasure) {
+            // Recent tombstones and events always hold the watermark back a little.
+            text.append(EraseCommand.text(
+                    erasure, hold -> erasure.late() || !hold.remedy().isEmpty()));
+        }
         if (status.changesLagMillis() > 0) {
             text.append("streams of changes lag by " + status.changesLagMillis() + " ms at " + status.seenBy() + "\n");
         }

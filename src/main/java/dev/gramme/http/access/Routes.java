@@ -125,6 +125,7 @@ public final class Routes {
         declare("/v1/cluster/raise-version", Map.of("POST", Need.ADMIN));
         declare("/v1/cluster/hold-version", Map.of("POST", Need.ADMIN));
         declare("/v1/cluster/repair", Map.of("GET", Need.METRICS, "POST", Need.ADMIN));
+        declare("/v1/cluster/erasure", Map.of("GET", Need.METRICS, "POST", Need.ADMIN));
         declare("/v1/cluster/losses", Map.of("GET", Need.METRICS, "DELETE", Need.ADMIN));
         declare("/v1/cluster/scrub", Map.of("GET", Need.METRICS, "POST", Need.ADMIN, "DELETE", Need.ADMIN));
 

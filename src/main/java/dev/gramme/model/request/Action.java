@@ -5,6 +5,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import java.util.SortedMap;
 import java.util.zip.CRC32C;
@@ -143,6 +144,9 @@ public sealed interface Action {
      * @param maxBytes of the changes to show, even if that leaves none; 0 for a default size
      */
     record Trim(@Nullable Dot last, int maxBytes) implements Repeatable {
+        /** Names no change, and so only makes the key forget its old results, and the changes of an earlier stream. */
+        public static final Trim OLD_RESULTS = new Trim(Register.NEVER_WRITTEN);
+
         public Trim(@Nullable Dot last) {
             this(last, 0);
         }

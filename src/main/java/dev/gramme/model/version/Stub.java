@@ -58,8 +58,13 @@ public final class Stub {
 
     /** Returns the version's stub, or the version itself if it gets none. */
     public static Version of(Version version) {
+        return canReplace(version.content()) ? ofAnySize(version) : version;
+    }
+
+    /** As {@link #of}, also for a value that is too small to save space, but must be erased. */
+    public static Version ofAnySize(Version version) {
         Content whole = version.content();
-        if (!canReplace(whole)) {
+        if (!mayReplace(whole)) {
             return version;
         }
         Bytes value = whole.value();
@@ -78,11 +83,16 @@ public final class Stub {
     }
 
     /**
-     * Whether the content may become a stub, and is large enough for that to pay. A document never does: another node
-     * may have renewed it concurrently, and the merge then needs the changes that only this version has.
+     * A document never becomes a stub: another node may have renewed it concurrently, and the merge then needs the
+     * changes that only this version has.
      */
+    private static boolean mayReplace(Content content) {
+        return content.expiresMillis() != 0 && !content.value().isEmpty() && !content.isOfDocument();
+    }
+
+    /** Whether the content may become a stub, and is large enough for that to pay. */
     private static boolean canReplace(Content content) {
-        if (content.expiresMillis() == 0 || content.value().isEmpty() || content.isOfDocument()) {
+        if (!mayReplace(content)) {
             return false;
         }
         long bytes = content.value().size();

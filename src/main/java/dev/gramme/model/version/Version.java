@@ -21,6 +21,8 @@ public record Version(Dot dot, long time, Content content, boolean contiguous) {
      */
     private static final int MAX_RANGES = 16;
 
+    private static final int REVISION_TICKS = 256;
+
     /** A version whose actor may have written others before it that the writer had not seen. */
     public Version(Dot dot, long time, Content content) {
         this(dot, time, content, /* contiguous= */ false);
@@ -50,6 +52,22 @@ public record Version(Dot dot, long time, Content content, boolean contiguous) {
     boolean isRenewalOf(Version other) {
         long expires = content.expiresMillis();
         return expires != 0 && other.content.expiresMillis() != 0 && equals(other.withExpiry(expires));
+    }
+
+    /**
+     * Returns a <em>revision</em>: the same version with a document that has all of this one's changes, but has
+     * forgotten what they removed. Its time is a few ticks later, so it wins a merge against this one. Two different
+     * revisions nearly always get different times, and either will do.
+     */
+    public Version revised(Content document) {
+        return new Version(
+                dot, time + 1 + Math.floorMod(document.value().crc32c(), REVISION_TICKS), document, contiguous);
+    }
+
+    boolean isRevisionOf(Version other) {
+        return content.isOfDocument()
+                && time > other.time
+                && time - other.time <= (long) REVISION_TICKS * REVISION_TICKS;
     }
 
     Version withExpiry(long millis) {

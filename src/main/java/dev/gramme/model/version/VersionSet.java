@@ -324,8 +324,8 @@ public record VersionSet(
     }
 
     /**
-     * Whether the same dot names different versions in the two states. Apart from a renewed expiry or a stub, that
-     * happens only if one of the versions was damaged.
+     * Whether the same dot names different versions in the two states. Apart from a renewed expiry, a stub or a
+     * revision, that happens only if one of the versions was damaged.
      */
     public boolean contradicts(VersionSet other) {
         // States of a strong key from different ballots may differ under one dot without any damage. The higher ballot
@@ -348,9 +348,9 @@ public record VersionSet(
         // Only one owner has replaced the expired value by a stub, which is no damage. Compare the checksums, by making
         // a stub of the other copy too.
         if (one.content().isStub() != other.content().isStub()) {
-            return !Stub.of(one).isRenewalOf(Stub.of(other));
+            return !Stub.ofAnySize(one).isRenewalOf(Stub.ofAnySize(other));
         }
-        return !one.equals(other) && !one.isRenewalOf(other);
+        return !one.equals(other) && !one.isRenewalOf(other) && !one.isRevisionOf(other) && !other.isRevisionOf(one);
     }
 
     /**

@@ -121,9 +121,10 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
 
     /** Decodes the page in a key's value; {@link #NONE} if the key has no value. */
     static Page in(GetOutcome.Read read) {
-        if (!(read.visible().latestValue() instanceof Version version)) {
-            return NONE;
-        }
+        return read.visible().latestValue() instanceof Version version ? in(version) : NONE;
+    }
+
+    static Page in(Version version) {
         Link link = Link.in(version.content().contentType());
         ByteReader in = new ByteReader(version.content().value());
         Page page = new Page(in.varint("a page"), in.int64("the time of a page"), new ArrayList<>(), link);

@@ -23,6 +23,8 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.dataplane.reads.DiskRead;
+import dev.gramme.protocol.erasure.ErasureTask;
+import dev.gramme.protocol.erasure.StepProgress;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.SortedMap;
@@ -75,6 +77,13 @@ public sealed interface DataEvent extends Event {
      * lost, so the indexes must be checked. One loop is told, because a check covers the whole cluster.
      */
     record UnsyncedCrash() implements DataEvent {}
+
+    /**
+     * Work on this step of an erasure from now on. The answer is its {@link StepProgress} so far.
+     *
+     * @param task null to stop
+     */
+    record Erase(long request, @Nullable ErasureTask task) implements DataEvent {}
 
     /** A backup asks for a page of what this node holds. The answer is a {@link BackupReply}. */
     record BackUp(long request, BackupRequest asked) implements DataEvent {}

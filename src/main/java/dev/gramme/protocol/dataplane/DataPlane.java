@@ -261,6 +261,8 @@ public final class DataPlane {
                 parts.exchanges.initiator().compareNow(repair.bucket(), context);
                 parts.indexes.repair(repair.bucket());
             }
+            case DataEvent.Erase erase ->
+                out.add(new DataEffect.Answer(erase.request(), parts.erasure.workOn(erase.task(), context)));
             case DataEvent.UnsyncedCrash crash -> parts.indexCheckTrigger.updatesMayBeLost();
             case DataEvent.Tick tick -> nextTick.tick(parts.tasks, context);
         }
@@ -328,8 +330,8 @@ public final class DataPlane {
         parts.loads.written(logEntry);
         parts.sortedViews.written(logEntry, context.now().wallMillis());
         parts.snapshot.beforeWrite(logEntry);
-        // Replacing expired values by stubs changes nothing that indexes or streams see, so it needs no outbox entry.
-        if (parts.expiredValues.storesStubs(write.writeId())) {
+        // Stubs and forgotten remains change nothing that indexes or streams see, so they need no outbox entry.
+        if (parts.expiredValues.storesStubs(write.writeId()) || parts.erasure.forgets(write.writeId())) {
             return write;
         }
         return new DataEffect.Persist(write.writeId(), parts.outbox.extend(write.writeId(), logEntry, context));

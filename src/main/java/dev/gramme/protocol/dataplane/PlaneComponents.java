@@ -35,6 +35,7 @@ import dev.gramme.protocol.dataplane.reads.ParkedEvents;
 import dev.gramme.protocol.dataplane.reads.PlaneReads;
 import dev.gramme.protocol.dataplane.reclaim.ExpiredValues;
 import dev.gramme.protocol.dataplane.reclaim.WriterDelay;
+import dev.gramme.protocol.erasure.LoopErasure;
 import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.index.IndexCheckTrigger;
@@ -91,6 +92,7 @@ final class PlaneComponents {
     final TombstonePurge purge;
     final ExpiredValues expiredValues;
     final WriterDelay writerDelay;
+    final LoopErasure erasure;
     private final FileTransfers fileTransfers;
     private final BadSectorRepair badSectors;
     private final ReplicaWitness witness;
@@ -240,6 +242,22 @@ final class PlaneComponents {
         outbox.addThrottled(indexes, budgets.of(BackgroundWork.INDEXES));
         outbox.addThrottled(notices, budgets.of(BackgroundWork.INDEXES));
 
+        this.erasure = new LoopErasure(
+                new LoopErasure.Parts(
+                        self,
+                        store,
+                        hints,
+                        outboxStore,
+                        () -> !indexes.isChecking(),
+                        exchanges.initiator()::catchUpWith,
+                        (then, command, event) -> reads.load(
+                                List.of(command.key()),
+                                event,
+                                at -> coordinator.put(then, replica.withRequestTime(command, at), at)),
+                        budgets.of(BackgroundWork.EXPIRY),
+                        settings.purges().ageMillis()),
+                loopPartitions);
+
         // Routing of events to all of the above.
         this.diskWaits = new DiskWaits(self, store, hints, outboxStore, dots, coordinator, writeWaiters, bundles);
         this.messages = new DataMessageHandler(
@@ -275,11 +293,13 @@ final class PlaneComponents {
      *
      * <p>The order matters. The outbox has an entry for each write that indexes, change streams or the sweep have yet
      * to process. It and these consumers must run before the tick writes any state, or they could drop an entry that
-     * such a write has just renewed. The indexes are the first task that may write states, apart from stubs.
+     * such a write has just renewed. The indexes are the first task that may write states, apart from stubs and
+     * forgotten remains.
      */
     private Tasks tasksInOrder() {
         return new Tasks(() -> effects.get().size())
                 .add(expiredValues::tick, expiredValues::isBusy)
+                .add(erasure::tick, erasure::isBusy)
                 .add(requests::tick, requests::isBusy)
                 .add(context -> parked.tick(context, effects.get()), parked::isBusy)
                 .add(outbox::tick, outbox::isScanning)
@@ -289,6 +309,7 @@ final class PlaneComponents {
                 .add(context -> indexes.answerWaiters(outbox.isScanning(), context.nanos()))
                 .add(this::readExpiredValues)
                 .add(expiredValues::readStrongValues)
+                .add(erasure::sendCommands)
                 .addTimed(coordinator::tick, coordinator::dueNanos)
                 .pollWhile(() -> writerDelay.heldAnswers() > 0)
                 .add(fileTransfers::tick, fileTransfers::isBusy)

@@ -105,7 +105,7 @@ public final class Entries {
      *
      * @param hidden any hidden bucket
      */
-    static boolean isDropped(String hidden, ClusterState cluster) {
+    public static boolean isDropped(String hidden, ClusterState cluster) {
         if (!(Hidden.of(hidden) instanceof Hidden named)) {
             return false;
         }

@@ -86,6 +86,11 @@ public final class IndexUpkeep implements OutboxConsumer {
         return !queue.isEmpty() || passes.isBusy() || !waiters.isEmpty();
     }
 
+    /** Whether passes are running or being planned. */
+    public boolean isChecking() {
+        return passes.isBusy();
+    }
+
     public PassProgress passProgress() {
         return passes.progress();
     }

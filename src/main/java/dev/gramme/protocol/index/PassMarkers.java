@@ -45,7 +45,7 @@ public final class PassMarkers {
         return isMarker(entry) ? entry.sort().text() : entry.bucket();
     }
 
-    static boolean isMarker(Key entry) {
+    public static boolean isMarker(Key entry) {
         return entry.bucket().equals(BUCKET);
     }
 }

@@ -9,6 +9,7 @@ import dev.gramme.model.version.RetryWindow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -104,14 +105,26 @@ final class RecentAnswers {
                 .orElse(Bytes.EMPTY);
     }
 
+    /** An answer from a clock that was far ahead counts as old too, or it would stay until that time. */
+    void dropOld(int nowSeconds) {
+        Predicate<Answer> isOld = old -> Math.abs(nowSeconds - old.seconds) > window.strongSeconds();
+        answers.removeIf(isOld);
+        fingerprints.removeIf(isOld);
+    }
+
+    /** The times, in milliseconds, of the answers that hold more than an expiry. */
+    LongStream timesOfValues() {
+        return answers.stream()
+                .filter(answer -> answer.bytes.size() > Long.BYTES)
+                .mapToLong(answer -> answer.seconds * 1_000L);
+    }
+
     /** @param kept what to store of {@code whole}, if there is room */
     void add(long keyHash, int nowSeconds, Bytes whole, Bytes kept) {
-        // An answer is over if the same idempotency key is tried again after a refusal, or if it is too old. One from a
-        // clock that was far ahead counts as old too, or it would stay until that time.
-        Predicate<Answer> isOver =
-                old -> old.keyHash == keyHash || Math.abs(nowSeconds - old.seconds) > window.strongSeconds();
-        answers.removeIf(isOver);
-        fingerprints.removeIf(isOver);
+        dropOld(nowSeconds);
+        // The same idempotency key is tried again after a refusal.
+        answers.removeIf(old -> old.keyHash == keyHash);
+        fingerprints.removeIf(old -> old.keyHash == keyHash);
         boolean fits = HEAD_BYTES + kept.size() <= MAX_BYTES;
         if (fits && !kept.isEmpty()) {
             answers.add(new Answer(keyHash, nowSeconds, kept));

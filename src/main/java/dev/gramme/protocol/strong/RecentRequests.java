@@ -139,6 +139,10 @@ final class RecentRequests {
         entries.int64(keyHash).int32(nowSeconds).int32(digest(command, result) << Byte.SIZE | result.ordinal());
     }
 
+    void dropOldAnswers() {
+        answers.dropOld(nowSeconds);
+    }
+
     /** Notes the version that a transaction has written, in place of that of an earlier transaction. */
     void committed(long versionTime) {
         ByteWriter others = new ByteWriter(entries.size() + ENTRY_BYTES);

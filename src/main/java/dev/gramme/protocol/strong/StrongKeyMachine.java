@@ -35,6 +35,7 @@ import dev.gramme.protocol.core.history.ValueChange;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -150,6 +151,13 @@ public final class StrongKeyMachine {
         VersionSet resolved = DocumentState.resolve(state, ConflictPolicy.STRONG);
         return Objects.requireNonNullElse(
                 resolved.latestValue(), resolved.siblings().getLast());
+    }
+
+    /** Returns the times, in milliseconds, of the requests whose returned values a state keeps for retries. */
+    public static LongStream timesOfResults(VersionSet state, RetryWindow window) {
+        byte[] requests = Register.of(state).requests().array();
+        int rows = RecentAnswers.rowsIn(requests);
+        return rows == 0 ? LongStream.empty() : new RecentAnswers(requests, rows, window).timesOfValues();
     }
 
     /** Returns the state after all commands so far. */
@@ -273,6 +281,9 @@ public final class StrongKeyMachine {
     private PutOutcome trim(Action.Trim trim) {
         if (trim.last() instanceof Dot last) {
             unsent.trim(last);
+            if (trim.equals(Action.Trim.OLD_RESULTS)) {
+                requests.dropOldAnswers();
+            }
             return outcomes.written(current, /* returnsValue= */ false);
         }
         return outcomes.withResult(unsent.oldest(current, trim.maxBytes()).encode(), current.time());

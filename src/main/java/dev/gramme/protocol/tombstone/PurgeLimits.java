@@ -21,7 +21,7 @@ public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis) 
      * An age that nothing reaches: this node does not purge. It is small enough for arithmetic with times not to
      * overflow.
      */
-    static final long NEVER = Long.MAX_VALUE / 4;
+    public static final long NEVER = Long.MAX_VALUE / 4;
 
     public static final PurgeLimits DEFAULT = new PurgeLimits(DEFAULT_AGE_MILLIS, 600_000, 50);
 

@@ -65,6 +65,18 @@ public record TransactionStatus(
                 .sum();
     }
 
+    /** Whether it holds names of keys, values, or details of errors, which may quote those. */
+    public boolean holdsClientData() {
+        return !releases.isEmpty()
+                || outcomes.stream().anyMatch(outcome -> switch (outcome) {
+                    case PutOutcome.Written written ->
+                        written.returnedValue() != null
+                                && !written.returnedValue().value().isEmpty();
+                    case PutOutcome.Failed failed -> !failed.detail().isEmpty();
+                    case PutOutcome.Indeterminate unknown -> false;
+                });
+    }
+
     static TransactionStatus open(Bytes digest) {
         return new TransactionStatus(State.OPEN, digest, Register.NEVER_WRITTEN, List.of(), List.of());
     }

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.beans;
 
+import dev.gramme.api.cluster.ErasureStatus;
 import dev.gramme.api.cluster.Scrub;
 import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.runtime.metrics.ExchangeStatistics;
@@ -8,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the progress of anti-entropy (section 4.7 of the Dynamo paper), of purges and of the scrub, and starts repairs
- * and the scrub on demand.
+ * Shows the progress of anti-entropy (section 4.7 of the Dynamo paper), of purges, erasure and the scrub, and starts
+ * all but purges on demand.
  */
 public interface AntiEntropy {
     /** The problem of a node with {@link #lostPartitions}, and its remedy. */
@@ -50,4 +51,10 @@ public interface AntiEntropy {
 
     /** Ends what {@link #scrubNow} began. */
     void cancelScrub();
+
+    /** The erasure watermark of the whole cluster, by what the nodes have last reported. Never blocks. */
+    ErasureStatus erasure();
+
+    /** Asks all nodes for a round of erasure, as soon as one can run. {@link #erasure} shows the progress. */
+    void eraseNow();
 }

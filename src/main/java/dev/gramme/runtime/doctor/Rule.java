@@ -101,6 +101,7 @@ public enum Rule {
     STREAM_LAG(Level.WARNING, new OverdueWork("%s is %s behind")),
     SITE_LAG(Level.WARNING, new OverdueWork("%s has been behind for %s")),
     PURGE_BLOCKED(Level.WARNING, new OverdueWork("%s has been blocked for %s")),
+    ERASURE_LATE(Level.WARNING, new ReportedProblems("Deleted data may not be erased in time")),
     BACKUP_FAILED(Level.WARNING, BackupRules::failed),
     BACKUP_OVERDUE(Level.WARNING, BackupRules::overdue),
     RING_CHANGE_BLOCKED(Level.WARNING, RingRules::changeBlocked),

@@ -27,6 +27,7 @@ public record AnnouncedSettings(
         for (Setting<?> setting : List.of(
                 Settings.ZONE_ROUND_TRIP,
                 Settings.COLLECT_AFTER,
+                Settings.ERASE_AFTER,
                 Settings.EVICT_AFTER,
                 Settings.DURABILITY,
                 Settings.DYNAMODB,

@@ -340,6 +340,14 @@ public final class Settings {
                     + " them forever, but never change an existing cluster to 0. Must be the same on every node."
                     + " After a purge, a late retry of a write from before the delete may resurrect the value.");
 
+    public static final Setting<Duration> ERASE_AFTER = declare(
+            "erase-after",
+            seconds("0s", "3660d"),
+            "7d",
+            "Time within which deleted, replaced and expired data is erased from the files of all nodes; 0 erases only"
+                    + " on 'gramme erase'. Allow at least twice --collect-after, and four days with change streams."
+                    + " Must be the same on every node.");
+
     public static final Setting<BackgroundPace> BACKGROUND_PACE = declare(
             "background-pace",
             choice(BackgroundPace.class),

@@ -317,6 +317,16 @@ public final class Checkpointer implements Runnable {
         return complete;
     }
 
+    /** Writes all files on the caller's thread, pausing for clients. Returns whether that succeeded. */
+    public synchronized boolean checkpointPaced() {
+        return !stopping && checkpoint(/* all= */ true, /* paced= */ true);
+    }
+
+    /** Rewrites the hint file on the caller's thread. Returns whether that succeeded. */
+    public boolean eraseHints() throws IOException {
+        return !stopping && compaction.erase();
+    }
+
     /** Compacts the hints if they take {@code times} the space that they need. For tests, which can't wait for it. */
     public void compactHints(double times) throws IOException {
         compaction.compact(times);

@@ -95,11 +95,19 @@ final class HintCompaction {
      * same way, so it has to wait.
      */
     synchronized void compact(double times) throws IOException {
-        if (isDue(times)
-                && !hints.compact(bytes ->
-                        pace.restInCompaction(bytes) && !space.measure().isExhausted())) {
+        if (isDue(times) && !rewrite()) {
             waitBeforeRetry();
         }
+    }
+
+    /** Rewrites the file however little that frees. Returns whether it holds no earlier garbage any more. */
+    synchronized boolean erase() throws IOException {
+        return !hints.openOrDelete() || (hints.liveBytes() <= space.measure().rewriteRoom(space.isFull()) && rewrite());
+    }
+
+    private boolean rewrite() throws IOException {
+        return hints.compact(
+                bytes -> pace.restInCompaction(bytes) && !space.measure().isExhausted());
     }
 
     private void waitBeforeRetry() {

@@ -3,6 +3,7 @@ package dev.gramme.storage.directory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 
 /** Where a node keeps its damaged and outdated files, in place of deleting them. */
 public final class Quarantine {
@@ -61,6 +62,15 @@ public final class Quarantine {
      */
     public void copy(Path file) throws IOException {
         Files.copy(file, unused(file));
+    }
+
+    public boolean isEmpty() throws IOException {
+        if (!Disk.exists(directory)) {
+            return true;
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.findAny().isEmpty();
+        }
     }
 
     /** Returns a path here that no other file has, and creates the directory if there is none. */

@@ -24,7 +24,8 @@ public record StorageContext(
         WriteBuffers buffers,
         CheckpointedVersions checkpointed,
         FilterCache filters,
-        InnerPageCache innerPages) {
+        InnerPageCache innerPages,
+        CleanMark cleanMark) {
     public StorageContext(StorageSettings settings, DataDirectory directory, Disk disk) {
         this(
                 settings,
@@ -34,7 +35,8 @@ public record StorageContext(
                 new WriteBuffers(),
                 new CheckpointedVersions(),
                 new FilterCache(settings.memory().filterBytes()),
-                new InnerPageCache(settings.memory().innerPageBytes()));
+                new InnerPageCache(settings.memory().innerPageBytes()),
+                new CleanMark());
     }
 
     /** Q. Where files are numbered by partition, as in the {@link CheckpointFile}, the hint file has this number. */

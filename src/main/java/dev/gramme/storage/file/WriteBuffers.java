@@ -1,5 +1,6 @@
 package dev.gramme.storage.file;
 
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -59,7 +60,11 @@ public final class WriteBuffers {
         try {
             write.run();
         } finally {
-            spare.set(file.getWriteBuffer());
+            // MVStore pads a chunk to whole blocks with whatever the buffer holds. That would copy values into other
+            // files, where no erasure looks for them.
+            WriteBuffer used = file.getWriteBuffer();
+            Arrays.fill(used.getBuffer().array(), (byte) 0);
+            spare.set(used);
         }
     }
 }

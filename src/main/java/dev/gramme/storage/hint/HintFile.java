@@ -407,6 +407,17 @@ public final class HintFile {
         }
     }
 
+    /** Opens the file for a rewrite. Returns false if it has no valid version, and deletes what a crash has left. */
+    public synchronized boolean openOrDelete() throws IOException {
+        if (existing() != null) {
+            return true;
+        }
+        if (Disk.exists(path)) {
+            context.disk().delete(path);
+        }
+        return false;
+    }
+
     public RewriteRoom.Use rewriteRoom() {
         return rewriteRoom.measure();
     }

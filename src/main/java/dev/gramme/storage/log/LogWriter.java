@@ -296,6 +296,11 @@ public final class LogWriter {
         }
     }
 
+    /** While recycling is off, a segment that is taken from the log is deleted with its old frames. From any thread. */
+    public void setRecycling(boolean recycles) {
+        spares.setRecycling(recycles);
+    }
+
     /** Frees the room that the log keeps for later segments. Returns whether that succeeded. From any thread. */
     public boolean deleteSpares() {
         return nextSegment.freeRoom();

@@ -44,6 +44,7 @@ final class SpareSegments {
     private final Disk disk;
     private final SegmentFiles inUse;
     private final List<Spare> spares = new ArrayList<>();
+    private boolean isRecycling = true;
 
     SpareSegments(Disk disk, SegmentFiles inUse) {
         this.inUse = inUse;
@@ -62,7 +63,7 @@ final class SpareSegments {
 
     /** Keeps the file of a segment that nobody needs any more, or deletes it if there are enough. */
     synchronized void add(LogRecovery.Segment old) throws IOException {
-        if (spares.size() >= MOST || !Disk.exists(old.file())) {
+        if (!isRecycling || spares.size() >= MOST || !Disk.exists(old.file())) {
             Files.deleteIfExists(old.file());
             return;
         }
@@ -112,6 +113,10 @@ final class SpareSegments {
                 spares.stream().max(Comparator.comparingLong(Spare::bytes)).orElse(null);
         spares.remove(largest);
         return largest;
+    }
+
+    synchronized void setRecycling(boolean recycles) {
+        isRecycling = recycles;
     }
 
     /** Deletes all, to make room on the disk. */

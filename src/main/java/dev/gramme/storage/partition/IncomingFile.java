@@ -4,7 +4,6 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StorageContext;
-import dev.gramme.storage.file.StoreRewrite;
 import dev.gramme.storage.partition.files.PartitionFiles;
 import dev.gramme.storage.partition.files.RunningRewrite;
 import dev.gramme.storage.sstable.FileImport;
@@ -52,8 +51,7 @@ final class IncomingFile implements FileTransferStore.Incoming {
         this.partition = partition;
         this.states = states;
         this.files = files;
-        Path own = files.context().partitionFile(partition);
-        this.path = StoreRewrite.of(own.resolveSibling(own.getFileName() + ".bulk"));
+        this.path = TransferredFiles.incomingPath(files.context().partitionFile(partition));
     }
 
     @Override

@@ -2,7 +2,9 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.replica.FileTransferStore;
+import dev.gramme.storage.file.StoreRewrite;
 import dev.gramme.storage.partition.files.PartitionFiles;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -62,6 +64,11 @@ public final class TransferredFiles implements FileTransferStore {
     @Override
     public Incoming receive(int partition) {
         return new IncomingFile(partition, states, files);
+    }
+
+    /** The temporary name of a file that arrives to replace this one. */
+    public static Path incomingPath(Path own) {
+        return StoreRewrite.of(own.resolveSibling(own.getFileName() + ".bulk"));
     }
 
     public boolean isInstalling(int partition) {

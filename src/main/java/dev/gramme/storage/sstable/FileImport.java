@@ -7,6 +7,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.replica.FileTransferStore;
 import dev.gramme.protocol.replica.StateTraits;
+import dev.gramme.storage.file.CleanMark;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
@@ -103,7 +104,7 @@ public final class FileImport {
             // The ids of SSTables in an empty file begin at 1, like the numbers of the maps.
             sstables.add(new Sstable(file.store(), file.newSstableId(), file.filters()));
         }
-        return new Manifest(sstables, in.int64("a weight"), in.varint("an id"), in.varint("a size"));
+        return new Manifest(sstables, in.int64("a weight"), in.varint("an id"), in.varint("a size"), CleanMark.NONE);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.gramme.storage.sstable;
 
 import dev.gramme.model.version.Invariants;
+import dev.gramme.storage.file.CleanMark;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFile;
 import dev.gramme.storage.file.StorageContext;
@@ -54,7 +55,7 @@ public final class FileRewrite implements AutoCloseable {
         Merge.write(manifest.sstables(), List.of(), newFile, progress).finish((empty, sstable) -> {
             Invariants.check(
                     empty.sstables().isEmpty(), "only an empty file takes the merged SSTables, so none is lost");
-            return manifest.withSstables(sstable);
+            return manifest.withSstables(sstable).withCleanMark(empty.cleanMark());
         });
         copiedSstables = original.sstables();
         copiedValues = manifest.nextValueId();
@@ -83,7 +84,8 @@ public final class FileRewrite implements AutoCloseable {
         newFile.commit(before -> {
             source.removedValues().forEach(newFile::removeValue);
             sstables.addAll(before.sstables());
-            return manifest.withSstables(sstables);
+            // The gained SSTables may replace states that were copied before.
+            return manifest.withSstables(sstables).withCleanMark(CleanMark.NONE);
         });
         copiedSstables = original.sstables();
         copiedValues = manifest.nextValueId();

@@ -8,6 +8,7 @@ import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.storage.file.CleanMark;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateKeys;
@@ -51,6 +52,7 @@ final class Flush {
     /** The change in the size of the live states, by which merges estimate how much of the file is obsolete. */
     private long addedWeight;
 
+    private boolean leavesGarbage;
     private boolean hasPurgeTimes;
     private boolean hasStubTimes;
     private boolean hasItems;
@@ -120,7 +122,12 @@ final class Flush {
             replacedValues.build().forEach(file::removeValue);
             List<Sstable> sstables =
                     Stream.concat(newest.stream(), manifest.sstables().stream()).toList();
-            return new Manifest(sstables, manifest.liveWeight() + addedWeight, nextValueId, valueBytes);
+            return new Manifest(
+                    sstables,
+                    manifest.liveWeight() + addedWeight,
+                    nextValueId,
+                    valueBytes,
+                    leavesGarbage ? CleanMark.NONE : manifest.cleanMark());
         });
     }
 
@@ -198,6 +205,7 @@ final class Flush {
 
         MemtableEntry change = whole(rowKey);
         noteKind(rowKey, change);
+        leavesGarbage |= change.isRemoval() || replaced.digest() != 0;
         SstableEntry entry = change.isRemoval()
                 ? SstableEntry.removal(key, rowKey)
                 : SplitState.entry(key, change, value -> keepOrStore(value, unused));

@@ -3,6 +3,7 @@ package dev.gramme.storage.sstable;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.storage.file.CleanMark;
 import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.StateFile;
 import java.util.List;
@@ -16,8 +17,9 @@ import java.util.List;
  *     knows that size for all its states, including overwritten ones, so the ratio tells how much is obsolete
  * @param nextValueId large values are valid if their ids are lower
  * @param valueBytes the stored size of these values
+ * @param cleanMark see {@link CleanMark}. It is stored last, where the previous release ignores it, and so drops it
  */
-record Manifest(List<Sstable> sstables, long liveWeight, long nextValueId, long valueBytes) {
+record Manifest(List<Sstable> sstables, long liveWeight, long nextValueId, long valueBytes, long cleanMark) {
     private static final String MAP = "manifest";
     private static final byte[] KEY = {0};
     private static final int FORMAT = 1;
@@ -31,8 +33,10 @@ record Manifest(List<Sstable> sstables, long liveWeight, long nextValueId, long 
     /**
      * Reads the manifest, and opens its SSTables. MVStore's own maps have no checksums, so damage can make a map seem
      * empty or older. Each commit therefore writes the manifest with the commit's number.
+     *
+     * @param markIfNew the {@link CleanMark} of a file without any commit
      */
-    static Manifest read(StateFile store, FilterCache filters) {
+    static Manifest read(StateFile store, FilterCache filters, long markIfNew) {
         byte[] bytes = store.hasMap(MAP) ? store.map(MAP).get(KEY) : null;
         if (bytes == null) {
             // Only a new file, or one from an earlier release, has no manifest. In any other, damage has hidden it, and
@@ -41,7 +45,12 @@ record Manifest(List<Sstable> sstables, long liveWeight, long nextValueId, long 
             if (hasSstables || (store.commits() > 0 && !store.hasMap(MAP_OF_OLD_FILES))) {
                 throw new IllegalStateException("its manifest is missing");
             }
-            return new Manifest(List.of(), /* liveWeight= */ 0, /* nextValueId= */ 0, /* valueBytes= */ 0);
+            return new Manifest(
+                    List.of(),
+                    /* liveWeight= */ 0,
+                    /* nextValueId= */ 0,
+                    /* valueBytes= */ 0,
+                    store.commits() == 0 ? markIfNew : CleanMark.NONE);
         }
         ByteReader in = new ByteReader(Bytes.of(bytes));
         if (in.u8("a format") != FORMAT || in.varint("a commit") != store.commits()) {
@@ -51,7 +60,8 @@ record Manifest(List<Sstable> sstables, long liveWeight, long nextValueId, long 
                 in.list("runs", /* leastBytesEach= */ 1, () -> new Sstable(store, in.varint("a run"), filters)),
                 in.int64("a weight"),
                 in.varint("an id"),
-                in.varint("a size"));
+                in.varint("a size"),
+                in.remaining() > 0 ? in.int64("a mark") : CleanMark.NONE);
     }
 
     /** Puts the manifest into the store, with the number of the next commit, which will write it. */
@@ -60,12 +70,17 @@ record Manifest(List<Sstable> sstables, long liveWeight, long nextValueId, long 
         out.list(sstables, sstable -> out.varint(sstable.id()))
                 .int64(liveWeight)
                 .varint(nextValueId)
-                .varint(valueBytes);
+                .varint(valueBytes)
+                .int64(cleanMark);
         store.map(MAP).put(KEY, out.toBytes().array());
     }
 
     Manifest withSstables(List<Sstable> others) {
-        return new Manifest(others, liveWeight, nextValueId, valueBytes);
+        return new Manifest(others, liveWeight, nextValueId, valueBytes, cleanMark);
+    }
+
+    Manifest withCleanMark(long mark) {
+        return new Manifest(sstables, liveWeight, nextValueId, valueBytes, mark);
     }
 
     long sstableBytes() {

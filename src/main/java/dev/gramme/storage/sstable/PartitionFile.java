@@ -3,6 +3,7 @@ package dev.gramme.storage.sstable;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.file.BrokenFileException;
 import dev.gramme.storage.file.CheckpointedVersions;
+import dev.gramme.storage.file.CleanMark;
 import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.HeldFile;
 import dev.gramme.storage.file.ReadOnlyStoreFile;
@@ -64,7 +65,7 @@ public final class PartitionFile {
      */
     private boolean mayHaveOrphans = true;
 
-    private PartitionFile(StateFile store, int partitions, FilterCache filters, Guard guard) {
+    private PartitionFile(StateFile store, int partitions, FilterCache filters, Guard guard, long markIfNew) {
         // Only an unfinished rewrite has negative versions. So this is a rewrite that has lost its last commits, and
         // may lack any part of the original's states.
         if (store.fileVersion().version() < 0) {
@@ -74,7 +75,7 @@ public final class PartitionFile {
         this.partitions = partitions;
         this.filters = filters;
         this.guard = guard;
-        Manifest manifest = Manifest.read(store, filters);
+        Manifest manifest = Manifest.read(store, filters, markIfNew);
         this.lastSstableId = new AtomicLong(
                 manifest.sstables().stream().mapToLong(Sstable::id).max().orElse(0));
         this.current = new Snapshot(store, manifest, passedRemovals);
@@ -94,7 +95,12 @@ public final class PartitionFile {
                 STATES,
                 context.buffers());
         store.cacheInnerPagesIn(context.innerPages());
-        return of(store, context.partitions(), context.filters(), guard);
+        return of(
+                store,
+                context.partitions(),
+                context.filters(),
+                guard,
+                context.cleanMark().current());
     }
 
     /**
@@ -104,22 +110,25 @@ public final class PartitionFile {
      */
     public static @Nullable PartitionFile openReadOnly(Path path, ReadOnlyStoreFile bytes, int partitions) {
         StateFile store = StateFile.openReadOnly(path, bytes, STATES);
-        return store == null ? null : of(store, partitions, new FilterCache(READ_ONLY_FILTER_BYTES), Guard.NONE);
+        return store == null
+                ? null
+                : of(store, partitions, new FilterCache(READ_ONLY_FILTER_BYTES), Guard.NONE, CleanMark.NONE);
     }
 
     /** Returns the SSTables of a store, whatever its own B-tree holds. They are valid until the store is closed. */
     public static Snapshot sstablesIn(StateFile store, int partitions) {
-        return store.checked(() ->
-                new PartitionFile(store, partitions, new FilterCache(READ_ONLY_FILTER_BYTES), Guard.NONE).snapshot());
+        return store.checked(() -> new PartitionFile(
+                        store, partitions, new FilterCache(READ_ONLY_FILTER_BYTES), Guard.NONE, CleanMark.NONE)
+                .snapshot());
     }
 
-    private static PartitionFile of(StateFile store, int partitions, FilterCache filters, Guard guard) {
+    private static PartitionFile of(StateFile store, int partitions, FilterCache filters, Guard guard, long markIfNew) {
         try {
             // A start converts the files of earlier releases. So this one was damaged, or replaced by an old copy.
             if (store.fileVersion().rows() > 0) {
                 throw new IllegalStateException("it has states outside its SSTables");
             }
-            return new PartitionFile(store, partitions, filters, guard);
+            return new PartitionFile(store, partitions, filters, guard, markIfNew);
         } catch (RuntimeException | OutOfMemoryError damaged) {
             store.abandon();
             throw damaged instanceof StoreBrokenException broken
@@ -211,6 +220,11 @@ public final class PartitionFile {
             }
         }
         return true;
+    }
+
+    /** Whether the file surely holds no bytes of a replaced or removed state. */
+    public boolean isClean(CleanMark mark) {
+        return current.manifest().cleanMark() == mark.current();
     }
 
     /** Describes the file without reading it. */

@@ -4,6 +4,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.replica.StateTraits;
 import dev.gramme.storage.file.BloomFilter;
+import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.MemtableEntry;
 import dev.gramme.storage.file.StateFormat;
 import java.util.Arrays;
@@ -117,7 +118,7 @@ final class SstableWriter {
             endStretch();
             compression.forgetFailures();
             sections |= 1 << section.ordinal();
-        } else if (source != null && continuesLongStreak(source) && block.size() >= blockBytes / 2) {
+        } else if (source != null && continuesLongStreak(source, entry) && block.size() >= blockBytes / 2) {
             endBlock(source.start());
         } else if (block.size() >= blockBytes || entry.bytes() >= blockBytes) {
             // The shortest key that separates the two.
@@ -146,8 +147,14 @@ final class SstableWriter {
         }
     }
 
-    private boolean continuesLongStreak(Block source) {
-        return streakBlocks >= MIN_STREAK_BLOCKS && followsLastSource(source);
+    /**
+     * A block's start is the beginning of its first key. If the merge has dropped that key, the start must go too, or
+     * it would keep the name of a deleted key.
+     */
+    private boolean continuesLongStreak(Block source, SstableEntry entry) {
+        return streakBlocks >= MIN_STREAK_BLOCKS
+                && followsLastSource(source)
+                && IndexKeys.startsWith(entry.key(), source.start());
     }
 
     private boolean followsLastSource(Block source) {

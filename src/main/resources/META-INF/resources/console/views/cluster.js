@@ -86,7 +86,7 @@ function view({ status, diagnosis, loads, rings, hour, upkeep, keys }, chosen, p
       </section>
       ${ringFigure(status.ring, rings[0], colours, chosen)}
     </div>
-    ${clusterVersion(status)} ${sites(status)} ${tiles(hour.timeline, upkeep, keys)} ${hour.element} ${links(status.members, diagnosis?.links)}`;
+    ${clusterVersion(status)} ${erasure(status)} ${sites(status)} ${tiles(hour.timeline, upkeep, keys)} ${hour.element} ${links(status.members, diagnosis?.links)}`;
 }
 
 function ringFigure({ partitions, version, replicas, members }, owners, colours, chosen) {
@@ -105,6 +105,16 @@ function ringFigure({ partitions, version, replicas, members }, owners, colours,
 
 function clusterVersion({ clusterVersion: { summary } }) {
   return html`<p class="quiet" id="cluster-version">${summary[0].toUpperCase()}${summary.slice(1)}.</p>`;
+}
+
+function erasure({ erasure: known }) {
+  if (!known) return nothing;
+  const { summary, late, holds } = known;
+  const shown = holds.filter(({ remedy }) => late || remedy);
+  return html`<p class=${late ? 'warn' : 'quiet'} id="erasure">
+    ${summary[0].toUpperCase()}${summary.slice(1)}.
+    ${shown.map(({ observed, remedy }) => `Held back: ${observed}. ${remedy.replaceAll('`', '')} `)}
+  </p>`;
 }
 
 function sites({ sites: all }) {

@@ -46,7 +46,7 @@ class EveryRouteTest {
             nobody | DELETE | kv/{bucket} kv/{bucket}/{key}/ deletes/{bucket}/{id}
             metrics admin | GET | cluster/status cluster/members cluster/ring cluster/doctor cluster/doctor/probes
             metrics admin | GET | cluster/load cluster/history cluster/upkeep cluster/top cluster/repair cluster/losses
-            metrics admin | GET | cluster/scrub cluster/plan
+            metrics admin | GET | cluster/scrub cluster/plan cluster/erasure
             admin | GET | cluster/doctor/bundle cluster/settings keys audit
             admin | GET | backup backup/{partition} backup/pages backup/catalogue
             admin | POST | cluster/repair cluster/scrub cluster/join cluster/leave cluster/replace cluster/remove
@@ -55,6 +55,7 @@ class EveryRouteTest {
             admin | POST | backups/snapshots/{id} backups/keys backups/reports restore keys keys/{name}/rotate
             admin | PUT | buckets/{bucket} backups/keys
             admin | PATCH DELETE | keys/{name}
+            admin | POST | cluster/erasure
             admin | DELETE | cluster/losses cluster/scrub
             """;
 

@@ -300,6 +300,7 @@ public final class LargeCluster implements AutoCloseable {
                 List.of(),
                 members(),
                 List.of(),
+                null,
                 null);
     }
 

@@ -146,6 +146,8 @@ class OpenApiTest {
         schemas.check("get", "/v1/buckets/{bucket}", ask("GET", "/v1/buckets/b"));
         schemas.check("post", "/v1/cluster/repair", ask("POST", "/v1/cluster/repair"));
         schemas.check("delete", "/v1/cluster/losses", ask("DELETE", "/v1/cluster/losses"));
+        schemas.check("post", "/v1/cluster/erasure", ask("POST", "/v1/cluster/erasure"));
+        schemas.check("get", "/v1/cluster/erasure", ask("GET", "/v1/cluster/erasure"));
         schemas.check("post", "/v1/cluster/scrub", ask("POST", "/v1/cluster/scrub"));
         for (String path : List.of(
                 "members", "status", "ring", "load", "repair", "scrub", "losses", "history", "upkeep", "settings")) {

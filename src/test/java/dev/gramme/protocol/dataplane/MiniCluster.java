@@ -38,6 +38,8 @@ import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.BackgroundController;
 import dev.gramme.protocol.dataplane.background.BackgroundPace;
+import dev.gramme.protocol.erasure.ErasureTask;
+import dev.gramme.protocol.erasure.StepProgress;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -120,6 +122,7 @@ public final class MiniCluster {
     private final SortedMap<String, BucketProperties> buckets = new TreeMap<>();
     private long nanos = 1_000_000_000L;
     private long lastRequest;
+    private StepProgress erasureProgress = new StepProgress(0, List.of());
     private long lastIdempotencyKey;
 
     private ClusterVersion version = ClusterVersion.V1_0;
@@ -272,6 +275,10 @@ public final class MiniCluster {
 
     public void bucket(BucketProperties properties) {
         buckets.put(properties.bucket(), properties);
+        announceBuckets();
+    }
+
+    public void announceBuckets() {
         ids.forEach(id -> queue.add(new Delivery(id, new DataEvent.BucketsChanged(new TreeMap<>(buckets)))));
         run();
     }
@@ -408,6 +415,11 @@ public final class MiniCluster {
         return (GetOutcome.Read) get(at, key, options(0, 0, false, 1_000));
     }
 
+    public StepProgress erase(NodeId at, @Nullable ErasureTask task) {
+        handle(at, new DataEvent.Erase(++lastRequest, task));
+        return erasureProgress;
+    }
+
     public void deliver(NodeId from, NodeId to, Message message) {
         queue.add(new Delivery(to, new DataEvent.Received(from, message)));
         run();
@@ -449,6 +461,14 @@ public final class MiniCluster {
 
     public long nanos() {
         return nanos;
+    }
+
+    public Now now(NodeId at) {
+        return new Now(
+                nanos,
+                wallMillis(),
+                wallMillis(),
+                unconfirmedTime.test(at) ? Now.Trust.UNCONFIRMED : Now.Trust.CONFIRMED);
     }
 
     public long wallMillis() {
@@ -521,6 +541,7 @@ public final class MiniCluster {
             case GetOutcome get -> requireFirst(gets.put(request, get));
             case ListOutcome list -> requireFirst(lists.put(request, list));
             case Explanation explanation -> explanations.put(request, explanation);
+            case StepProgress progress -> erasureProgress = progress;
             case BackupReply reply -> backups.put(request, reply);
             case RestoreOutcome restore -> requireFirst(restores.put(request, restore));
             case Boolean areStored -> requireFirst(indexWaits.put(request, areStored));

@@ -182,7 +182,8 @@ public final class ExaminedCluster {
                 List.of(),
                 List.of(member("n1", "serving"), second, member("n3", standingOfN3)),
                 List.of(new Site("west", 3, 3, 3, 1, 0, 0)),
-                eviction);
+                eviction,
+                null);
     }
 
     private Member member(String node, String standing) {

@@ -201,6 +201,7 @@ class RulesTest {
                     MIXED_SETTINGS,
                     CERTIFICATE_EXPIRING,
                     IDENTITY_PROVIDER,
+                    ERASURE_LATE,
                     WRONG_CLOCK,
                     SCALING_BLOCKED,
                     FOREIGN_VOLUME,

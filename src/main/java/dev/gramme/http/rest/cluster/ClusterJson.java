@@ -73,7 +73,8 @@ final class ClusterJson {
                 node.problems(),
                 list(),
                 sites.stream().map(ClusterJson::site).toList(),
-                ring.eviction() instanceof EvictionStatus eviction ? evicted(eviction) : null);
+                ring.eviction() instanceof EvictionStatus eviction ? evicted(eviction) : null,
+                antiEntropy.erasure().withoutBuckets());
     }
 
     static ClusterVersionStatus version(VersionStatus status) {

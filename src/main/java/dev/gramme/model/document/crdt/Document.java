@@ -233,6 +233,12 @@ final class Document {
         forget(journal.keepEntries(0));
     }
 
+    /** Forgets the changes from before a hybrid logical time. Their receipts stay, so retries are still recognised. */
+    void forgetBefore(long time) {
+        forget(journal.keepEntries(
+                journal.latest(entry -> entry.stamp().time() >= time).size()));
+    }
+
     private void forget(List<Entry> entries) {
         for (Entry entry : entries) {
             forgotten = forgotten.withUpTo(entry.dot());

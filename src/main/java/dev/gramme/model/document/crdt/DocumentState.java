@@ -115,6 +115,14 @@ public final class DocumentState implements WritableDocument {
         return false;
     }
 
+    Document document() {
+        return document;
+    }
+
+    List<Dot> derived() {
+        return derived;
+    }
+
     private @Nullable Version latest() {
         return state.values().stream()
                 .filter(value -> !isPlain(value.dot()))

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.dataplane.reclaim;
 
-import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
@@ -24,6 +23,7 @@ import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.reads.PolledPage;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.core.report.MetricEvent;
+import dev.gramme.protocol.index.ExpiredSiblings;
 import dev.gramme.protocol.replica.ReplicaStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,17 +130,6 @@ public final class ExpiredValues {
                 && store.takesDeletes();
     }
 
-    /**
-     * Whether index entries that outlive the expired values may depend on them. The entries of an array or a document
-     * are computed from all siblings together, and the next write must compute the same ones to remove them.
-     */
-    private static boolean isNeededByIndex(ReplicaStore.Entry entry, long expiredMillis, EventContext event) {
-        BucketProperties bucket = event.cluster().bucket(entry.key().bucket());
-        return !entry.state().unexpired(expiredMillis).values().isEmpty()
-                && bucket.indexes().all().stream()
-                        .anyMatch(index -> index.isOverArray() || bucket.policy() == ConflictPolicy.MERGE);
-    }
-
     /** Handles one page at a time, and leaves failures to the next pass. */
     private final class PartitionSearch {
         private final int partition;
@@ -224,7 +213,11 @@ public final class ExpiredValues {
                     if (readsStrongKeys) {
                         strong.add(entry);
                     }
-                } else if (entry.state().register() == null && !isNeededByIndex(entry, found.expiredMillis, event)) {
+                } else if (entry.state().register() == null
+                        && !ExpiredSiblings.areNeededByIndex(
+                                entry.state(),
+                                event.cluster().bucket(entry.key().bucket()),
+                                found.expiredMillis)) {
                     // A state with a register was left out: it is strong, even if this node's catalogue does not say
                     // so.
                     VersionSet state = Stub.inPlaceOfExpired(entry.state(), found.expiredMillis);

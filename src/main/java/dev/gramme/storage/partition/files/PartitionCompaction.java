@@ -64,6 +64,7 @@ public final class PartitionCompaction {
     private final OpenPartitionFiles open;
     private final KnownFiles known;
     private final Set<Integer> toRebuild = ConcurrentHashMap.newKeySet();
+    private final ErasingRewrites erasing;
     private final Map<Integer, PartitionRewrite.Result> rewrites = new HashMap<>();
 
     private volatile @Nullable RunningRewrite runningRewrite;
@@ -77,6 +78,7 @@ public final class PartitionCompaction {
         this.context = context;
         this.open = open;
         this.known = known;
+        this.erasing = new ErasingRewrites(files, open);
         try (DirectoryStream<Path> left =
                 Files.newDirectoryStream(context.directory().partitionsDirectory(), "*" + StoreRewrite.SUFFIX)) {
             for (Path leftover : left) {
@@ -89,6 +91,10 @@ public final class PartitionCompaction {
     public void requestRebuild(int partition) {
         toRebuild.add(partition);
         files.changed();
+    }
+
+    public ErasingRewrites erasing() {
+        return erasing;
     }
 
     /**
@@ -110,6 +116,7 @@ public final class PartitionCompaction {
         Optional<Integer> toRewrite = partitions(isEligible)
                 .filter(partition -> known.bytes(partition) <= rewriteRoom && !known.isExported(partition))
                 .filter(partition -> isTooLarge(partition, limit)
+                        || erasing.isRequested(partition)
                         || lacksRoomToMerge(known.shape(partition), mergeRoom)
                         // A rebuild also merges SSTables within the new file, which may double that file's size. And it
                         // frees nothing, so it must not make the node full: the room for merges is normally half of
@@ -367,10 +374,12 @@ public final class PartitionCompaction {
 
     private void copy(int partition, PartitionFile file, Progress progress) throws IOException {
         boolean rebuilds = toRebuild.contains(partition);
+        long erasure = erasing.erasure();
         PartitionRewrite rewrite = new PartitionRewrite(files, open, partition, file, rebuilds);
         runningRewrite = rewrite.running();
         try {
             PartitionRewrite.Result result = rewrite.run(progress);
+            erasing.rewritten(partition, erasure);
             if (rebuilds) {
                 // Its result is not noted: the merges of a rebuild leave garbage, which a later rewrite can free.
                 toRebuild.remove(partition);

@@ -102,6 +102,7 @@ public final class PartitionWriter {
             if (!stored) {
                 open.close(partition);
                 known.notCommitted(partition);
+                context.cleanMark().renew();
             }
         }
     }

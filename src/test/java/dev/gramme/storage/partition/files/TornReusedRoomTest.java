@@ -15,6 +15,7 @@ import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.file.CheckpointedVersions;
+import dev.gramme.storage.file.CleanMark;
 import dev.gramme.storage.file.FilterCache;
 import dev.gramme.storage.file.InnerPageCache;
 import dev.gramme.storage.file.MemtableEntry;
@@ -66,7 +67,8 @@ class TornReusedRoomTest {
                         new WriteBuffers(),
                         checkpointed,
                         new FilterCache(0),
-                        new InnerPageCache(1 << 20)),
+                        new InnerPageCache(1 << 20),
+                        new CleanMark()),
                 fileVersions,
                 IncompletePartitionsFile.read(directory, Fixture.PARTITIONS),
                 damage -> {});

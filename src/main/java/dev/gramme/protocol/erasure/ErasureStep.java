@@ -1,0 +1,27 @@
+package dev.gramme.protocol.erasure;
+
+/** The steps of a round, in order. A node begins one only when all nodes have finished the one before. */
+public enum ErasureStep {
+    /** Delivers the hints, which may be all that is stored of a delete, and the outbox. */
+    DELIVER,
+    /** Fetches what the other owners have, so that no replica has missed a delete. */
+    COMPARE,
+    /** Delivers the index updates and notices that the repairs have caused. */
+    DELIVER_REPAIRED,
+    /** Reads all states, notes their remains, and forgets those that nothing needs any more. */
+    FORGET,
+    /** Brings the results to owners that have missed them, or that have got an older state meanwhile. */
+    COMPARE_FORGOTTEN,
+    /** Delivers the hints that may have copies of older states. */
+    DELIVER_FORGOTTEN,
+    /** Reads the partitions again that had something to forget. */
+    AUDIT,
+    /** Erases the log, the hint file and the partition files. */
+    FILES,
+    /** Shows that no node has received a file from another that had yet to erase it. */
+    CONFIRM;
+
+    public boolean isInDataLoops() {
+        return compareTo(FILES) < 0;
+    }
+}

@@ -1,0 +1,153 @@
+package dev.gramme.protocol.erasure;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.dataplane.MemoryDisk;
+import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.dataplane.PlaneSettings;
+import dev.gramme.protocol.tombstone.PurgeLimits;
+import dev.gramme.testing.Markers;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The rounds of erasure over real data planes. A node's files are modelled as every marker that its disk has ever held,
+ * until the step that erases them.
+ */
+final class ErasingCluster {
+    static final long PURGE_AGE_MILLIS = 2_000;
+
+    final MiniCluster planes;
+    final Markers markers = new Markers(1);
+    final Map<NodeId, ErasureRounds> rounds = new HashMap<>();
+    final Map<NodeId, Set<String>> files = new HashMap<>();
+    final Set<NodeId> down = new HashSet<>();
+    final Set<NodeId> withQuarantine = new HashSet<>();
+    final Map<NodeId, Long> upheavals = new HashMap<>();
+
+    /** A deliberate bug: nodes report these steps as done without doing them. */
+    Set<ErasureStep> skipped = Set.of();
+
+    private final ErasureSchedule schedule;
+
+    ErasingCluster(long afterMillis) {
+        this.schedule = new ErasureSchedule(afterMillis);
+        this.planes = new MiniCluster(
+                4,
+                4,
+                3,
+                PlaneSettings.builder()
+                        .purges(PurgeLimits.DEFAULT.withAge(PURGE_AGE_MILLIS))
+                        .build(),
+                4);
+        for (NodeId node : planes.ids) {
+            rounds.put(node, new ErasureRounds(node, schedule, Watermark.first(true)));
+            files.put(node, new TreeSet<>());
+        }
+    }
+
+    NodeId node(int number) {
+        return planes.ids.get(number - 1);
+    }
+
+    void restart(NodeId node, Watermark saved) {
+        planes.start(node);
+        planes.announceBuckets();
+        rounds.put(node, new ErasureRounds(node, schedule, Watermark.decode(saved.encode())));
+    }
+
+    Watermark watermark(NodeId node) {
+        return rounds.get(node).report().watermark();
+    }
+
+    /** The markers in the node's states and hints. */
+    Set<String> held(NodeId node) {
+        MemoryDisk disk = planes.disks.get(node);
+        ByteWriter all = new ByteWriter(1_024);
+        disk.owned.forEach((key, state) -> StateCodec.write(all.bytes(key.name()), state));
+        disk.hints
+                .values()
+                .forEach(hints -> hints.forEach((key, hint) -> StateCodec.write(all.bytes(key.name()), hint.state())));
+        return markers.findInPlain(all.toBytes().array());
+    }
+
+    void noteFiles() {
+        planes.ids.forEach(node -> files.get(node).addAll(held(node)));
+    }
+
+    /** Lets one node work on its step, and poll the others. */
+    void turn(NodeId node) {
+        if (down.contains(node)) {
+            return;
+        }
+        ErasureRounds own = rounds.get(node);
+        ErasureTask task = own.task();
+        StepProgress progress = planes.erase(
+                node, task != null && task.step().isInDataLoops() && !skipped.contains(task.step()) ? task : null);
+        if (task != null) {
+            if (task.step() == ErasureStep.FILES
+                    && own.report().round().progress().left() > 0) {
+                files.put(node, held(node));
+            }
+            own.progressed(skipped.contains(task.step()) ? new StepProgress(0, List.of()) : progress);
+        }
+        own.polled(answers(), situation(node));
+    }
+
+    private SortedMap<NodeId, ErasureReport> answers() {
+        SortedMap<NodeId, ErasureReport> answers = new TreeMap<>();
+        planes.ids.stream()
+                .filter(node -> !down.contains(node))
+                .forEach(node -> answers.put(node, rounds.get(node).report()));
+        return answers;
+    }
+
+    private ErasureRounds.Situation situation(NodeId node) {
+        return new ErasureRounds.Situation(
+                planes.view(node),
+                planes.now(node),
+                true,
+                upheavals.getOrDefault(node, 0L),
+                withQuarantine.contains(node));
+    }
+
+    ClusterErasure status(NodeId node) {
+        return ClusterErasure.of(node, rounds.get(node).report(), answers(), planes.view(node));
+    }
+
+    void pass(long millis) {
+        for (long passed = 0; passed < millis; passed += 100) {
+            planes.sleep(100);
+            noteFiles();
+            planes.ids.forEach(this::turn);
+        }
+    }
+
+    void runUntil(BooleanSupplier condition) {
+        for (int i = 0; i < 600 && !condition.getAsBoolean(); i++) {
+            pass(100);
+        }
+        assertTrue(condition.getAsBoolean(), () -> rounds.get(node(1)).report().toString());
+    }
+
+    /** Returns when the round was requested. */
+    long request() {
+        rounds.get(node(1)).request(planes.wallMillis());
+        return planes.wallMillis();
+    }
+
+    void erase() {
+        long requested = request();
+        runUntil(() -> planes.ids.stream().allMatch(node -> watermark(node).roundMillis() >= requested));
+    }
+}
