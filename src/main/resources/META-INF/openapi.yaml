@@ -841,6 +841,16 @@ paths:
         "413": {$ref: "#/components/responses/tooLarge"}
         "415": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}
+    delete:
+      tags: [buckets]
+      operationId: dropBucket
+      summary: Drop a bucket
+      description: Removes the bucket's values, records, indexes, change stream and properties, which can't be undone. From the response on, requests for the bucket fail with 409 `bucket-dropped`. Once all members have removed their copies, `dropping` disappears from its properties, and the name is free for any kind of bucket. At most one member may be down, and the name stays blocked until it is back or removed. Repeating the request during the drop has no effect. The bucket of a DynamoDB table is refused (409).
+      responses:
+        "202": {description: The drop has begun., content: *bucket}
+        "400": {$ref: "#/components/responses/bad"}
+        "409": {$ref: "#/components/responses/refused"}
+        "503": {$ref: "#/components/responses/unavailable"}
   /v1/cluster/status:
     get:
       tags: [cluster]

@@ -68,7 +68,7 @@ public record Bucket(
                 enumeration = {"eventual", "strong"},
                 description =
                         "eventual accepts every write without a condition; strong orders all writes. Only an empty"
-                                + " bucket can become strong, and this can't be undone.")
+                                + " bucket can become strong, and stays so until it is dropped.")
         String consistency,
 
         @Schema(description = "Whether keys can have sorted records. Once enabled, this can't be disabled.")
@@ -98,6 +98,16 @@ public record Bucket(
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable
         Integer shards,
+
+        @Schema(format = "date-time", description = "When the bucket was last dropped. Absent if it never was.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable
+        String dropped,
+
+        @Schema(description = "True while that drop is in progress, and the name can't be used. Otherwise absent.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable
+        Boolean dropping,
 
         @Schema(description = "Only in the response to a PUT: the indexes that it dropped, if any.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)

@@ -21,6 +21,7 @@ public enum MeasuredOperation {
     CHANGES,
     BUCKET_GET,
     BUCKET_PUT,
+    BUCKET_DROP,
     CLUSTER,
     CLUSTER_CHANGE,
     BACKUP,

@@ -67,7 +67,7 @@ public final class OperationOutcomes {
             // Readers of a stream wait on purpose.
             case CHANGES -> reply != null;
             // A batch that has run counts its own operations.
-            case BATCH, BULK_DELETE, EXPLAIN, LIST_BUCKETS, BUCKET_GET, BUCKET_PUT -> failure != null;
+            case BATCH, BULK_DELETE, EXPLAIN, LIST_BUCKETS, BUCKET_GET, BUCKET_PUT, BUCKET_DROP -> failure != null;
             case CLUSTER, CLUSTER_CHANGE, BACKUP, RESTORE, ECHO -> false;
         };
         if (!isCounted) {

@@ -5,6 +5,7 @@ import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.request.Failure;
 import dev.gramme.runtime.beans.NotReadyException;
+import dev.gramme.runtime.beans.RefusedBucketException;
 import dev.gramme.runtime.beans.UnsavedChangeException;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -91,6 +92,9 @@ public final class ProblemReply {
                     .withHint("Send the request to another node, or repeat it once this disk has room.")
                     .withOutcome(Problem.INDETERMINATE);
         }
+        if (failure instanceof RefusedBucketException refused) {
+            return of(refused.failure(), String.valueOf(refused.getMessage()));
+        }
         LOG.errorf(
                 failure,
                 "unexpected failure while answering %s",
@@ -114,6 +118,7 @@ public final class ProblemReply {
             case CHANGE_REFUSED -> ProblemKind.CHANGE_REFUSED;
             case CONDITION_FAILED -> ProblemKind.PRECONDITION_FAILED;
             case READ_AGAIN -> ProblemKind.READ_AGAIN;
+            case BUCKET_DROPPED -> ProblemKind.BUCKET_DROPPED;
             case LOCKED -> ProblemKind.OVERLOADED;
         };
         return new Problem(kind, detail, kind.hint(), Problem.FAILED, Map.of(), failure);

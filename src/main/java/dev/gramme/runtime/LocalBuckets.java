@@ -3,6 +3,7 @@ package dev.gramme.runtime;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
@@ -11,6 +12,7 @@ import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.QuorumLimit;
+import dev.gramme.runtime.beans.RefusedBucketException;
 import dev.gramme.runtime.beans.UnsavedChangeException;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.LoopRequest;
@@ -82,27 +84,27 @@ final class LocalBuckets implements Buckets {
 
     @Override
     public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
+        return change(request -> new ControlEvent.SetBucket(request, properties, named));
+    }
+
+    @Override
+    public Uni<BucketProperties> drop(String bucket) {
+        return change(request -> new ControlEvent.DropBucket(request, bucket));
+    }
+
+    private Uni<BucketProperties> change(LongFunction<ControlEvent> event) {
         if (control.view().topology().settled().version() == 0) {
             throw new NotReadyException("the node has no ring yet");
         }
-        return ask(request -> new ControlEvent.SetBucket(request, properties, named))
-                .map(answer -> {
-                    if (answer.error().equals(Now.NOT_CONFIRMED)) {
-                        throw new NotReadyException(answer.error());
-                    }
-                    if (answer.error().equals(ControlEffect.BucketSet.UNSAVED)) {
-                        throw new UnsavedChangeException("this node could not write a change of the bucket "
-                                + properties.bucket() + " to its disk, and no other member has confirmed it");
-                    }
-                    if (!answer.error().isEmpty()) {
-                        throw new IllegalArgumentException(answer.error());
-                    }
-                    return answer.properties();
-                });
-    }
-
-    private Uni<ControlEffect.BucketSet> ask(LongFunction<ControlEvent> event) {
-        return LoopRequest.ask(done -> control.changeBuckets(event, done));
+        Uni<ControlEffect.BucketSet> asked = LoopRequest.ask(done -> control.changeBuckets(event, done));
+        return asked.map(answer -> switch (answer.result()) {
+            case ACCEPTED -> answer.properties();
+            case INVALID -> throw new IllegalArgumentException(answer.error());
+            case NOT_READY -> throw new NotReadyException(answer.error());
+            case BEING_DROPPED -> throw new RefusedBucketException(Failure.BUCKET_DROPPED, answer.error());
+            case DISK_FULL -> throw new RefusedBucketException(Failure.STORAGE_FULL, answer.error());
+            case UNSAVED -> throw new UnsavedChangeException(answer.error());
+        });
     }
 
     @Override

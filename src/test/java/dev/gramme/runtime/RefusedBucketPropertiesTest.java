@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
+import dev.gramme.runtime.beans.RefusedBucketException;
 import dev.gramme.runtime.beans.UnsavedChangeException;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.testing.FreePorts;
@@ -58,8 +59,9 @@ class RefusedBucketPropertiesTest {
             assertThatThrownBy(() -> setTtl(node)).isInstanceOf(UnsavedChangeException.class);
 
             assertThat(node.buckets().properties("sessions").ttlSeconds()).isEqualTo(60);
+            assertThatThrownBy(() -> setTtl(node)).isInstanceOf(RefusedBucketException.class);
             Files.delete(obstacle);
-            setTtl(node);
+            Awaitility.await().ignoreException(RefusedBucketException.class).untilAsserted(() -> setTtl(node));
         }
     }
 

@@ -33,6 +33,8 @@ import dev.gramme.sim.history.BulkDeletion;
 import dev.gramme.sim.queries.PagesShowEachItemOnce;
 import dev.gramme.sim.queries.QueriedTable;
 import dev.gramme.sim.scenario.Feature;
+import dev.gramme.sim.tables.DroppedBucket;
+import dev.gramme.sim.tables.DropsLeaveNothing;
 import dev.gramme.sim.tables.LocalIndexesAreConsistent;
 import dev.gramme.sim.tables.NamesReachLiveTables;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
@@ -69,6 +71,7 @@ final class Traffic {
     private final List<SessionTables> tables;
     private final List<CatalogueClient> catalogueClients;
     private final RecreatedTables recreatedTables;
+    private final DroppedBucket droppedBucket;
 
     /** @param report takes a checker and its findings */
     Traffic(SimCluster cluster, List<StreamedBucket> streamed, BiConsumer<Class<?>, List<String>> report) {
@@ -94,6 +97,7 @@ final class Traffic {
         this.tables = SessionTables.of(cluster, tableNames);
         this.catalogueClients = CatalogueClient.of(cluster);
         this.recreatedTables = new RecreatedTables(cluster, tableNames);
+        this.droppedBucket = new DroppedBucket(cluster);
     }
 
     void begin() {
@@ -131,6 +135,7 @@ final class Traffic {
         tables.forEach(SessionTables::begin);
         catalogueClients.forEach(CatalogueClient::begin);
         streamed.forEach(StreamedBucket::begin);
+        droppedBucket.begin();
     }
 
     /** Comes after the scripted faults, because it withholds changes of buckets too. */
@@ -154,6 +159,7 @@ final class Traffic {
         bank.finish();
         tables.forEach(SessionTables::finish);
         recreatedTables.finish();
+        droppedBucket.finish();
         indexed.forEach(IndexedBucket::finish);
         localIndexes.finish();
         catalogueClients.forEach(CatalogueClient::finish);
@@ -161,6 +167,7 @@ final class Traffic {
     }
 
     void awaitBackgroundWork() {
+        droppedBucket.checker().awaitDrops();
         tables.forEach(each -> report.accept(OnlyDueItemsVanish.class, each.awaitUpkeep()));
         BulkDeletion endless = deleter == null ? null : deleter.finish();
         if (endless != null) {
@@ -171,6 +178,7 @@ final class Traffic {
     /** The cluster must have converged. */
     void checkFeatures() {
         report.accept(NamesReachLiveTables.class, tableNames.findings());
+        report.accept(DropsLeaveNothing.class, droppedBucket.checker().findings());
         report.accept(NoLockIsLeft.class, NoLockIsLeft.await(cluster));
         report.accept(TransactionsAreSerializable.class, bank.auditAndCheck());
         report.accept(LocalIndexesAreConsistent.class, localIndexes.violations());

@@ -8,9 +8,15 @@ import org.jspecify.annotations.Nullable;
  * The result of {@code gramme backup --list}, the oldest backup first.
  *
  * @param unreadable the backups whose manifests are damaged
+ * @param oldestData no file in the location holds a value that was deleted or replaced before this time; null if
+ *     there are no files
  */
 @RegisterForReflection
-public record BackupList(List<Listed> backups, List<Source> clusters, List<String> unreadable) {
+public record BackupList(
+        List<Listed> backups,
+        List<Source> clusters,
+        List<String> unreadable,
+        @Nullable String oldestData) {
     /**
      * @param bytes the size of all its files, including those that it shares with other backups
      * @param complete whether nothing of it is known to be missing or damaged

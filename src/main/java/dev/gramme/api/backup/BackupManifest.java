@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clusterId tells the cluster from others of its name; null if it had no id yet
  * @param scope {@code cluster}, or {@code node} and the name of the only node that was read
- * @param unanswered the members that did not answer, or did not deliver all their data
+ * @param unanswered the members, and the known nodes outside the ring, that did not deliver all their data
  * @param missing the partitions that no owner delivered
  * @param duringTransactions whether the backup may hold a part of a transaction; null in manifests of older versions
  * @param consistent whether its strong keys come from a snapshot, which holds every transaction whole or not at all
@@ -66,6 +66,8 @@ public record BackupManifest(
      * @param from the nodes that delivered the states
      * @param changes before format 4, what has changed since the file was written; null if nothing has
      * @param chain null before format 4
+     * @param oldestData since when the chain may hold states that are no longer current. Null for a full copy, and
+     *     in the manifests of 0.9
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record File(
@@ -78,11 +80,16 @@ public record BackupManifest(
             long stamp,
             List<String> from,
             @Nullable Changes changes,
-            @Nullable Head chain) {
+            @Nullable Head chain,
+            @Nullable String oldestData) {
 
         /** Returns the entry of a backup that has found the same states. */
         public File confirmed(long fence, List<String> owners) {
-            return new File(partition, file, records, bytes, sha256, root, fence, owners, changes, chain);
+            return new File(partition, file, records, bytes, sha256, root, fence, owners, changes, chain, oldestData);
+        }
+
+        public File withOldestData(@Nullable String time) {
+            return new File(partition, file, records, bytes, sha256, root, stamp, from, changes, chain, time);
         }
     }
 

@@ -85,7 +85,8 @@ public final class BackupCommand extends ClientCommand {
             names = "--keep",
             paramLabel = "TIME",
             converter = TimeSpan.class,
-            description = "After a complete backup, remove those that are older than this, such as 7d.")
+            description = "After a complete backup, remove those that are older than this, such as 7d. Deleted"
+                    + " and replaced values then leave the location within twice this time.")
     private @Nullable Duration keep;
 
     @Option(
@@ -197,7 +198,7 @@ public final class BackupCommand extends ClientCommand {
         Duration took = Duration.ZERO;
         boolean isComplete = false;
         try {
-            BackupJob.Outcome outcome = job.job(lock, snapshot(), full);
+            BackupJob.Outcome outcome = job.job(lock, snapshot(), full, keep);
             Manifest manifest = outcome.manifest();
             took = Duration.between(Instant.parse(manifest.content().began()), manifest.ended());
             isComplete = manifest.isComplete();

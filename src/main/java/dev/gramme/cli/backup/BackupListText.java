@@ -34,7 +34,11 @@ final class BackupListText {
                 + list.clusters().stream()
                         .flatMap(cluster -> describe(cluster).stream())
                         .map(line -> Printable.of(line) + "\n")
-                        .collect(Collectors.joining());
+                        .collect(Collectors.joining())
+                + (list.oldestData() instanceof String time
+                        ? "\noldest data in this location: " + PointInTime.format(Instant.parse(time), ZoneOffset.UTC)
+                                + "\n"
+                        : "");
     }
 
     private static String state(BackupList.Listed backup) {

@@ -6,12 +6,12 @@ import dev.gramme.model.text.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
-/** {@code gramme bucket}: the parent of {@code get} and {@code set}, with the output format that they share. */
+/** {@code gramme bucket}: the parent of its subcommands, with the output format that they share. */
 @Command(
         name = "bucket",
         mixinStandardHelpOptions = true,
-        description = "Show or change the properties of a bucket.",
-        subcommands = {GetBucketCommand.class, SetBucketCommand.class, HelpCommand.class})
+        description = "Show or change the properties of a bucket, or drop it.",
+        subcommands = {GetBucketCommand.class, SetBucketCommand.class, DropBucketCommand.class, HelpCommand.class})
 public final class BucketGroup {
 
     /** Returns one line for each property, as {@code name=value}. */

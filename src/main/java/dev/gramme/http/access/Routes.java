@@ -96,7 +96,7 @@ public final class Routes {
         declare(explain.path() + SORT, explain.needs());
         // The permission depends on the prefix: see BucketListings.
         declare("/v1/buckets", Map.of("GET", Need.ANY_KEY));
-        declare("/v1/buckets/{bucket}", Map.of("GET", Need.READ_SOME, "PUT", Need.ADMIN));
+        declare("/v1/buckets/{bucket}", Map.of("GET", Need.READ_SOME, "PUT", Need.ADMIN, "DELETE", Need.ADMIN));
 
         declare("/v1/ring", Map.of("GET", Need.ANY_KEY));
         declare("/v1/ring/node", Map.of("GET", Need.NOTHING));

@@ -118,6 +118,7 @@ public final class BucketListing {
                 throw ProblemReply.of(failed.failure(), failed.detail()).toException();
             case ListOutcome.Keys other -> throw new IllegalStateException("not a page of buckets: " + other);
             case ListOutcome.Survey other -> throw new IllegalStateException("not a page of buckets: " + other);
+            case ListOutcome.Hinted other -> throw new IllegalStateException("not a page of buckets: " + other);
             case ListOutcome.Dots other -> throw new IllegalStateException("not a page of buckets: " + other);
         }
     }

@@ -80,6 +80,10 @@ public enum ProblemKind {
             "This change of the ring is not possible now",
             "See the detail for the reason. /v1/cluster/status shows the ring, and /v1/cluster/plan the staged"
                     + " changes."),
+    BUCKET_DROPPED(
+            409,
+            "The bucket is being dropped",
+            "Use another name, or wait until the drop is done, which needs all members: see gramme bucket get."),
     BUCKET_REFUSED(409, "This change of the bucket is not possible", "See the detail for the reason."),
     ACCESS_KEY_REFUSED(409, "This change of the access keys is not possible", "See the detail for the reason."),
     NOT_OWNER(409, "This node does not own the partition", "Ask one of its owners: see /v1/cluster/ring."),

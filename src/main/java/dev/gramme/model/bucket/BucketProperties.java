@@ -210,6 +210,20 @@ public record BucketProperties(
         return table != null && table.isDeleted();
     }
 
+    /** Returns the latest drop of this bucket; null if it was never dropped. */
+    public @Nullable BucketDrop drop() {
+        return tagged.isEmpty() ? null : BucketDrop.of(tagged);
+    }
+
+    public boolean isBeingDropped() {
+        return drop() instanceof BucketDrop drop && drop.phase() != BucketDrop.Phase.DONE;
+    }
+
+    /** Whether the bucket was dropped, and nobody has set a property since. */
+    public boolean isVacant() {
+        return drop() instanceof BucketDrop drop && drop.time() == time;
+    }
+
     /** Returns the bucket of this table as it is after the table's deletion. */
     public BucketProperties retired() {
         return with(new Indexes(List.of(), indexes.wereAny()))
@@ -285,9 +299,20 @@ public record BucketProperties(
     /**
      * Merges two versions of one bucket's properties. Records stay, a strong bucket stays strong, and built indexes
      * stay built. An index is rebuilt if the other side may have spoiled its entries: by dropping it, or by another
-     * conflict policy, under which readers see other values in the same states.
+     * conflict policy, under which readers see other values in the same states. Nothing outlasts a {@link BucketDrop}.
      */
     public BucketProperties merge(BucketProperties other) {
+        int order = BucketDrop.ORDER.compare(this, other);
+        if (order != 0) {
+            return order > 0 ? this : other;
+        }
+        BucketProperties merged = mergeProperties(other);
+        return drop() instanceof BucketDrop own && other.drop() instanceof BucketDrop theirs
+                ? own.withFenced(theirs.fenced()).in(merged)
+                : merged;
+    }
+
+    private BucketProperties mergeProperties(BucketProperties other) {
         BucketProperties ofPolicy = later(other, BucketProperty.POLICY);
         int order = compare(other, BucketProperty.INDEXES);
         // The indexes come from the side that set them later, or on a tie from the side whose policy holds.

@@ -41,7 +41,7 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
     /** The buckets that can be searched for. */
     public enum Kind {
         ANY,
-        /** Any but those of deleted tables. */
+        /** Any but those of deleted tables, and those that were dropped and have got no properties since. */
         USED,
         /** Strong buckets, and those with a table or a stream, because these have strong keys. */
         STRONG,
@@ -53,7 +53,9 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
         STREAMED,
         WITH_ENDED_STREAMS,
         /** Those of deleted tables whose items are still to be deleted. */
-        TO_EMPTY;
+        TO_EMPTY,
+        BEING_DROPPED,
+        ONCE_DROPPED;
 
         private int bit() {
             return 1 << ordinal();
@@ -61,7 +63,9 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
 
         private static int bitsOf(BucketProperties bucket) {
             return ANY.bit()
-                    | (bucket.isRetired() ? 0 : USED.bit())
+                    | (bucket.isRetired() || bucket.isVacant() ? 0 : USED.bit())
+                    | (bucket.isBeingDropped() ? BEING_DROPPED.bit() : 0)
+                    | (bucket.drop() == null ? 0 : ONCE_DROPPED.bit())
                     | (bucket.policy() == ConflictPolicy.STRONG || bucket.table() != null ? STRONG.bit() : 0)
                     | (bucket.endedStreams().isEmpty() ? 0 : WITH_ENDED_STREAMS.bit())
                     | (bucket.latestStream() == null ? 0 : STREAMED.bit() | STRONG.bit())

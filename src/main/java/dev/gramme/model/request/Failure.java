@@ -36,6 +36,8 @@ public enum Failure {
     BATCH_FULL,
     /** The node can't reconstruct the document that the client of a PUT or DELETE has read. */
     READ_AGAIN,
+    /** The bucket is being dropped. */
+    BUCKET_DROPPED,
     /**
      * The request's {@link Reservation} has no room. Other nodes see {@link #OVERLOADED}, so this constant comes last.
      */
@@ -64,6 +66,7 @@ public enum Failure {
                     CONDITION_FAILED,
                     LATE_ATTEMPT,
                     READ_AGAIN,
+                    BUCKET_DROPPED,
                     LOCKED -> true;
             case UNAVAILABLE,
                     TIMEOUT,

@@ -1,5 +1,8 @@
 package dev.gramme.model.request;
 
+import dev.gramme.model.ring.Key;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A request that is not about a single key, usually for one page of a listing in one partition. The caller walks
  * through the partitions itself. {@link ListOutcome} answers it.
@@ -42,6 +45,13 @@ public sealed interface ListCommand {
      * @param partition any partition. It only selects the data loop of this node that sends the questions
      */
     record Dots(int partition) implements ListCommand {}
+
+    /**
+     * Asks all members for the values in a range that they keep as hints, which a listing of the owners may miss.
+     *
+     * @param after the last key of the page before; null at the beginning
+     */
+    record Hinted(int partition, KeyRange range, @Nullable Key after) implements ListCommand {}
 
     /**
      * Lists the items of a DynamoDB table that may have expired, without their values. This node's replica alone

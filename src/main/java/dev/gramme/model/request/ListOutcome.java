@@ -1,6 +1,7 @@
 package dev.gramme.model.request;
 
 import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import java.util.List;
 import java.util.SortedMap;
@@ -37,6 +38,13 @@ public sealed interface ListOutcome {
      * @param last for each actor of the members that answered, the highest counter that it has used
      */
     record Dots(CausalContext last) implements ListOutcome {}
+
+    /**
+     * @param last the next page begins after this key; null at the end
+     * @param owners how many owners a listing must read afterwards to find all other acknowledged writes; 0 for as
+     *     many as usual
+     */
+    record Hinted(List<Entry> entries, @Nullable Key last, int owners) implements ListOutcome {}
 
     record Failed(Failure failure, String detail) implements ListOutcome {}
 }

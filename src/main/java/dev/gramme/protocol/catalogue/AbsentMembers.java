@@ -14,9 +14,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Decides whether a bucket may become strong, or begin a stream, although some members do not hear of it. They may be
- * cut off and still serve clients, so they must be too few to acknowledge a write at the default quorum. Every such
- * write then meets a member that knows of the change, which refuses it or reports it to the stream.
+ * Decides whether a bucket may become strong, begin a stream or be dropped, although some members do not hear of it.
+ * They may be cut off and still serve clients, so they must be too few to acknowledge a write at the default quorum.
+ * Every such write then meets a member that knows of the change, which refuses it or reports it to the stream.
  *
  * <p>Ask before the change, and again with the members that have not confirmed it.
  *
@@ -38,6 +38,11 @@ public record AbsentMembers(List<NodeId> ids, ClusterView view) {
     /** @param before the bucket as the absent members know it */
     public Optional<Rejection> rejectionOfStream(BucketProperties before) {
         return before.policy() == ConflictPolicy.STRONG ? rejectionOfMajorities() : rejectionOfPlainWrites(before);
+    }
+
+    /** @param before the bucket as the absent members know it */
+    public Optional<Rejection> rejectionOfDrop(BucketProperties before) {
+        return rejectionOfStream(before);
     }
 
     /**

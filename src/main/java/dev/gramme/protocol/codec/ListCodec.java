@@ -63,6 +63,12 @@ public final class ListCodec {
                                 .mapToInt(ListCodec::sizeHint)
                                 .sum();
             case ListReply.Dots m -> SMALL_BYTES;
+            case ListReply.Hinted m ->
+                SMALL_BYTES
+                        + m.hints().stream()
+                                .mapToInt(hint ->
+                                        SMALL_BYTES + hint.key().sizeBytes() + StateCodec.sizeHint(hint.state()))
+                                .sum();
         };
     }
 
@@ -300,6 +306,33 @@ public final class ListCodec {
         } catch (IllegalArgumentException e) {
             throw in.malformed(String.valueOf(e.getMessage()));
         }
+    }
+
+    static void writeHinted(ByteWriter out, ListRequest.Hinted m) {
+        writeRange(out.varint(m.id()).count(m.partition()).flag(m.range().hasRecords()), m.range());
+        FieldCodec.writeKeyOrNone(out, m.after());
+    }
+
+    static ListRequest.Hinted readHinted(ByteReader in) {
+        return new ListRequest.Hinted(
+                FieldCodec.readId(in),
+                FieldCodec.readPartition(in),
+                readRange(in, in.flag("records")),
+                FieldCodec.readKeyOrNone(in));
+    }
+
+    static void writeHints(ByteWriter out, ListReply.Hinted m) {
+        TransferCodec.writeEntries(out.varint(m.id()).u8(m.status().ordinal()), m.hints());
+        FieldCodec.writeKeyOrNone(out, m.last()).fence(m.fence());
+    }
+
+    static ListReply.Hinted readHints(ByteReader in) {
+        return new ListReply.Hinted(
+                FieldCodec.readId(in),
+                FieldCodec.readStatus(in),
+                TransferCodec.readEntries(in),
+                FieldCodec.readKeyOrNone(in),
+                in.fence("a fence"));
     }
 
     static void writeDots(ByteWriter out, ListRequest.Dots m) {

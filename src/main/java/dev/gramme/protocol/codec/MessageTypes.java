@@ -80,6 +80,9 @@ public final class MessageTypes {
         row(123, ListRequest.Sorted.class, BY_SIZE, ListCodec::writeSorted, ListCodec::readSorted),
         row(124, ListReply.Sorted.class, BY_SIZE, ListCodec::writePositions, ListCodec::readPositions)
                 .withSize(ListCodec::sizeHint),
+        row(150, ListRequest.Hinted.class, BY_SIZE, ListCodec::writeHinted, ListCodec::readHinted),
+        row(151, ListReply.Hinted.class, BY_SIZE, ListCodec::writeHints, ListCodec::readHints)
+                .withSize(ListCodec::sizeHint),
         row(34, ListRequest.Dots.class, BY_SIZE, ListCodec::writeDots, ListCodec::readDots),
         row(35, ListReply.Dots.class, BY_SIZE, ListCodec::writeLastDots, ListCodec::readLastDots)
                 .withSize(ListCodec::sizeHint),

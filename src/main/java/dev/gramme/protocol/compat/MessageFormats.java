@@ -279,7 +279,7 @@ final class MessageFormats {
             case DATA_LOST -> Formats.LOST_PARTITIONS;
             case LOCKED -> Formats.TRANSACTIONS;
             case CONDITION_FAILED -> Formats.STRONG_BUCKETS;
-            case CHANGE_REFUSED, READ_AGAIN -> Formats.DOCUMENTS;
+            case CHANGE_REFUSED, READ_AGAIN, BUCKET_DROPPED -> Formats.DOCUMENTS;
             case IDEMPOTENCY_KEY_REUSED -> Formats.DOTS;
             case UNAVAILABLE,
                     TIMEOUT,

@@ -5,7 +5,9 @@ import dev.gramme.protocol.controlplane.ControlEffect.BucketSet;
 import dev.gramme.protocol.controlplane.admin.KeyAgreement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -13,7 +15,7 @@ import java.util.TreeSet;
  *
  * <p>If that disk refuses, the node still uses the change, because it may be meant to make room. But a restart would
  * undo it, so the node pings the other members until one has the same catalogue on its disk. If none has in time, the
- * answer is {@link BucketSet#UNSAVED}.
+ * answer is {@link BucketSet.Result#UNSAVED}. Further changes are refused until the disk has taken that one.
  */
 final class BucketAcknowledgements {
     private static final long TIMEOUT_NANOS = 2_000_000_000L;
@@ -23,7 +25,7 @@ final class BucketAcknowledgements {
      * Above the sequence numbers of failure detection, and below those of {@link KeyAgreement}. One number is enough,
      * because an answer that matches the catalogue can't be older than the change.
      */
-    private static final long PING_SEQUENCE = 1L << 62;
+    static final long PING_SEQUENCE = 1L << 62;
 
     /** @param version the first published catalogue with the change */
     private record Unwritten(BucketSet answer, long version) {}
@@ -36,6 +38,10 @@ final class BucketAcknowledgements {
     /** The members that have confirmed the catalogue during the current event. */
     private final SortedSet<NodeId> confirming = new TreeSet<>();
 
+    /** By member, the latest version of this node's catalogue that it has had on its disk. */
+    private final SortedMap<NodeId, Long> confirmedVersions = new TreeMap<>();
+
+    private boolean isDiskRefusing;
     private long version;
     private long savedVersion;
     private long nextPingNanos;
@@ -48,6 +54,20 @@ final class BucketAcknowledgements {
     /** Whether the present catalogue is on this node's disk. */
     boolean isSaved() {
         return savedVersion == version;
+    }
+
+    long version() {
+        return version;
+    }
+
+    /** Whether this node's disk has refused the last write of the catalogue. */
+    boolean isDiskRefusing() {
+        return isDiskRefusing;
+    }
+
+    /** Whether the member's disk is known to have this version of the catalogue, or a later one. */
+    boolean isSavedBy(NodeId member, NodeId self, long least) {
+        return (member.equals(self) ? savedVersion : confirmedVersions.getOrDefault(member, -1L)) >= least;
     }
 
     /** Answers once the present catalogue is on a disk. */
@@ -66,6 +86,7 @@ final class BucketAcknowledgements {
         while (!unwritten.isEmpty() && unwritten.getFirst().version() <= write.version()) {
             refused.add(new Refused(unwritten.removeFirst().answer(), nowNanos + TIMEOUT_NANOS));
         }
+        isDiskRefusing = !write.isSaved();
         if (write.isSaved()) {
             // Writes end in order, so this one includes all changes that were refused before.
             savedVersion = write.version();
@@ -76,6 +97,7 @@ final class BucketAcknowledgements {
     /** The node has answered a ping, and has the present catalogue on its disk. */
     void confirmedBy(NodeId node) {
         confirming.add(node);
+        confirmedVersions.put(node, version);
     }
 
     /** When {@link #advance} is due. */
@@ -106,7 +128,9 @@ final class BucketAcknowledgements {
         while (!refused.isEmpty()
                 && (others.isEmpty() || nowNanos >= refused.getFirst().deadlineNanos())) {
             BucketSet answer = refused.removeFirst().answer();
-            effects.add(new BucketSet(answer.request(), answer.properties(), BucketSet.UNSAVED));
+            String why = "this node could not write a change of the bucket "
+                    + answer.properties().bucket() + " to its disk, and no other member has confirmed it";
+            effects.add(new BucketSet(answer.request(), answer.properties(), BucketSet.Result.UNSAVED, why));
         }
         nextPingNanos = nowNanos + REPEAT_NANOS;
         others.forEach(id -> pings.ping(id, PING_SEQUENCE));

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.controlplane;
 
+import dev.gramme.model.bucket.BucketDrop;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.Catalogue;
@@ -7,14 +8,20 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.bucket.IndexCheckRequest;
 import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.bucket.TimeOrder;
 import dev.gramme.model.ring.ClusterVersion;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.CatalogueReplica;
+import dev.gramme.protocol.controlplane.ControlEffect.BucketSet.Result;
+import dev.gramme.protocol.controlplane.admin.KeyAgreement;
+import dev.gramme.protocol.drop.DroppedBuckets;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -49,6 +57,11 @@ final class BucketRegistry {
     private final List<BucketProperties> changes = new ArrayList<>();
 
     private final IndexRebuilds rebuilds = new IndexRebuilds();
+    private final DropPhases drops = new DropPhases(acknowledgements);
+
+    /** The deleted tables that have received items during their emptying, which may have passed them already. */
+    private final Set<String> refilledTables = new TreeSet<>();
+
     private long expiryCheckNanos;
 
     /** @param replicas returns the present N */
@@ -89,12 +102,73 @@ final class BucketRegistry {
     /** Sets properties unless they are invalid. An {@link ControlEffect.BucketSet} answers the client either way. */
     void set(ControlEvent.SetBucket set, Now now, List<ControlEffect> effects) {
         ControlEffect.BucketSet answer = prepare(set, /* after= */ 0, now);
-        if (answer.error().isEmpty()) {
+        if (answer.isAccepted() && acknowledgements.isDiskRefusing()) {
+            String why = "this node's disk has no room for the properties of buckets";
+            answer = new ControlEffect.BucketSet(set.request(), set.properties(), Result.DISK_FULL, why);
+        }
+        apply(answer, effects);
+    }
+
+    private void apply(ControlEffect.BucketSet answer, List<ControlEffect> effects) {
+        if (answer.isAccepted()) {
             changes.addAll(publish(List.of(answer.properties()), effects));
             acknowledgements.acknowledge(answer, effects);
         } else {
             effects.add(answer);
         }
+    }
+
+    /** Begins to drop a bucket, unless that is in progress. A full disk is no obstacle, because a drop makes room. */
+    void drop(ControlEvent.DropBucket drop, Now now, List<ControlEffect> effects) {
+        BucketProperties present = present(drop.bucket());
+        BucketProperties next =
+                present.isBeingDropped() ? present : BucketDrop.begin(present, clock.tick(now.wallMillis()));
+        Optional<Rejection> rejection = DroppedBuckets.rejectionOfName(drop.bucket())
+                .or(() -> CatalogueReplica.rejection(next, Set.of(), replicas.getAsInt()))
+                .or(() -> table.rejectionOfSize(next, CatalogueReplica.Size.MAX));
+        if (rejection.isPresent()) {
+            effects.add(new ControlEffect.BucketSet(
+                    drop.request(), present, Result.INVALID, rejection.get().reason()));
+        } else if (!version.get().hasRisen()) {
+            String why = "buckets can be dropped once all members run 1.0 and the cluster version has risen";
+            effects.add(new ControlEffect.BucketSet(drop.request(), present, Result.NOT_READY, why));
+        } else if (!now.isConfirmed()) {
+            // Restores compare the time of a drop with that of their backup.
+            effects.add(new ControlEffect.BucketSet(drop.request(), present, Result.NOT_READY, Now.NOT_CONFIRMED));
+        } else {
+            apply(new ControlEffect.BucketSet(drop.request(), next), effects);
+        }
+    }
+
+    /** Takes the drops to their next phases ({@link DropPhases#advance}). Returns whether any was in progress. */
+    boolean advanceDrops(
+            NodeId self, Topology topology, KeyAgreement.Pings pings, long nowNanos, List<ControlEffect> effects) {
+        if (!table.catalogue().hasAny(Catalogue.Kind.BEING_DROPPED)) {
+            return false;
+        }
+        publishWithFewPushes(drops.advance(table.catalogue(), self, topology, pings, nowNanos), effects);
+        return true;
+    }
+
+    void fenced(ControlEvent.DropFenced fenced, List<ControlEffect> effects) {
+        BucketProperties present = present(fenced.bucket());
+        if (present.drop() instanceof BucketDrop drop && drop.time() == fenced.time()) {
+            changes.addAll(publish(List.of(drop.withFenced(fenced.partitions()).in(present)), effects));
+        }
+    }
+
+    /** Has the bucket of a deleted table emptied once more, after the emptying that may be in progress. */
+    void emptyAgain(String bucket, List<ControlEffect> effects) {
+        BucketProperties present = present(bucket);
+        if (TableDefinition.DELETED_WITH_ITEMS.equals(present.table())) {
+            refilledTables.add(bucket);
+        } else if (present.isRetired()) {
+            changes.addAll(publish(List.of(present.retired().at(present.time() + 1)), effects));
+        }
+    }
+
+    private BucketProperties present(String bucket) {
+        return table.catalogue().getOrDefault(bucket, BucketProperties.defaults(bucket, replicas.getAsInt()));
     }
 
     /**
@@ -114,15 +188,18 @@ final class BucketRegistry {
      */
     private ControlEffect.BucketSet prepare(ControlEvent.SetBucket set, long after, Now now) {
         BucketProperties asked = set.properties();
-        BucketProperties present = table.catalogue()
-                .getOrDefault(asked.bucket(), BucketProperties.defaults(asked.bucket(), replicas.getAsInt()));
+        BucketProperties present = present(asked.bucket());
+        if (present.isBeingDropped()) {
+            return new ControlEffect.BucketSet(
+                    set.request(), asked, Result.BEING_DROPPED, DroppedBuckets.refusal(asked.bucket()));
+        }
         // By this node's clock an ended stream has expired, but no other member has confirmed that clock. All nodes
         // forget the ended streams that have expired by the time of a change, so a clock that is far ahead would drop a
         // stream that clients may still read. Refuse the change until the time is confirmed.
         if (!now.isConfirmed()
                 && present.endedStreams().stream()
                         .anyMatch(ended -> HybridLogicalClock.millis(ended.expiryTime()) <= now.wallMillis())) {
-            return new ControlEffect.BucketSet(set.request(), asked, Now.NOT_CONFIRMED);
+            return new ControlEffect.BucketSet(set.request(), asked, Result.NOT_READY, Now.NOT_CONFIRMED);
         }
         // The later time wins a merge, so the change must be later than the present properties, even if their time came
         // from a clock that is far ahead. Adding 2 leaves one time in between, which TableAgreement.emptied uses.
@@ -145,10 +222,10 @@ final class BucketRegistry {
         if (rejection.isEmpty() && changesPolicy && present.policy() == ConflictPolicy.STRONG) {
             rejection = Rejection.of("the bucket " + asked.bucket() + " is strong, and stays so: use another bucket");
         }
-        return new ControlEffect.BucketSet(
-                set.request(),
-                rejection.isEmpty() ? keepingEndedStream(present, next) : asked,
-                Rejection.toText(rejection));
+        return rejection.isEmpty()
+                ? new ControlEffect.BucketSet(set.request(), keepingEndedStream(present, next))
+                : new ControlEffect.BucketSet(
+                        set.request(), asked, Result.INVALID, rejection.get().reason());
     }
 
     /** If the change ends the bucket's stream, records it as an ended stream, which can be read until it expires. */
@@ -162,8 +239,12 @@ final class BucketRegistry {
         return next.with(new EndedStream(ended, next.time(), table == null ? "" : table.definitionForStream()));
     }
 
-    /** Forgets the streams that ended a day ago. All nodes do so, with the same result. */
+    /** Looks after refilled tables, and forgets the streams that ended a day ago, as all nodes do alike. */
     void tick(Now now, List<ControlEffect> effects) {
+        List<String> refilled = List.copyOf(refilledTables);
+        refilledTables.clear();
+        refilled.forEach(bucket -> emptyAgain(bucket, effects));
+
         if (now.nanos() - expiryCheckNanos < 0) {
             return;
         }
@@ -192,6 +273,10 @@ final class BucketRegistry {
         }
         BucketProperties change = asked.withStream(stream == null ? null : stream.begunAt(asked.time()))
                 .only(changed, replicas.getAsInt());
+        // Without the bucket's last drop, the change would count as one from before it, and lose.
+        if (present.drop() instanceof BucketDrop drop) {
+            change = drop.in(change);
+        }
         // A change that names no policy has the default one. The merge would take its indexes for those of a bucket
         // with another policy, and build all of them again.
         return present.merge(

@@ -47,12 +47,32 @@ public sealed interface ControlEffect extends Effect {
     record PublishAccessKeys(AccessKeyTable accessKeys) implements ControlEffect {}
 
     /**
-     * Answers {@link ControlEvent.SetBucket} and the like. {@code error} is empty unless the properties were refused
-     * or are {@link #UNSAVED}.
+     * Answers {@link ControlEvent.SetBucket} and the like.
+     *
+     * @param error for the client; empty if the change is {@link Result#ACCEPTED}
      */
-    record BucketSet(long request, BucketProperties properties, String error) implements ControlEffect {
-        /** The node uses the change, but no disk is known to have it, so a restart may undo it. */
-        public static final String UNSAVED = "no disk is known to have the change";
+    record BucketSet(long request, BucketProperties properties, Result result, String error) implements ControlEffect {
+        /** Only an accepted or an unsaved change has an effect. */
+        public enum Result {
+            ACCEPTED,
+            INVALID,
+            /** The change needs a confirmed time, or a cluster version that has risen. */
+            NOT_READY,
+            /** The bucket's name is not free yet. */
+            BEING_DROPPED,
+            /** This node's disk has refused an earlier change, and would refuse this one too. */
+            DISK_FULL,
+            /** The node uses the change, but no disk is known to have it, so a restart may undo it. */
+            UNSAVED
+        }
+
+        public BucketSet(long request, BucketProperties accepted) {
+            this(request, accepted, Result.ACCEPTED, "");
+        }
+
+        public boolean isAccepted() {
+            return result == Result.ACCEPTED;
+        }
     }
 
     /**

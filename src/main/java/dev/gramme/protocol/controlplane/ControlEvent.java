@@ -38,6 +38,15 @@ public sealed interface ControlEvent extends Event {
         }
     }
 
+    /** Begin to drop a bucket. {@link ControlEffect.BucketSet} answers once a disk has that. */
+    record DropBucket(long request, String bucket) implements ControlEvent {}
+
+    /** These partitions hold nothing of the bucket that was dropped at {@code time}, and refuse all older data. */
+    record DropFenced(String bucket, long time, List<Integer> partitions) implements ControlEvent {}
+
+    /** This node has received an item of a deleted table that it did not have. */
+    record DeletedItemsFound(String bucket) implements ControlEvent {}
+
     /**
      * Validate the new properties of a DynamoDB table's bucket and give them a time, but do not store them, because the
      * nodes must agree on them first. {@link ControlEffect.BucketSet} answers.

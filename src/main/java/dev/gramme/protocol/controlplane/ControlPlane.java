@@ -226,11 +226,14 @@ public final class ControlPlane {
                 }
             }
             case ControlEvent.SetBucket set -> buckets.set(set, now, effects);
+            case ControlEvent.DropBucket drop -> buckets.drop(drop, now, effects);
+            case ControlEvent.DropFenced fenced -> buckets.fenced(fenced, effects);
+            case ControlEvent.DeletedItemsFound found -> buckets.emptyAgain(found.bucket(), effects);
             case ControlEvent.DraftBucket draft -> effects.add(buckets.draft(draft, now));
             case ControlEvent.LearnBuckets agreed -> {
                 buckets.merge(new Message.CataloguePage(agreed.buckets()), now, effects);
                 effects.add(new ControlEffect.BucketSet(
-                        agreed.request(), agreed.buckets().getFirst(), ""));
+                        agreed.request(), agreed.buckets().getFirst()));
             }
             case ControlEvent.BucketsSaved write -> buckets.acknowledgements().writeEnded(write, now.nanos(), effects);
             case ControlEvent.IndexBuilt built -> buckets.built(built, effects);
@@ -435,6 +438,11 @@ public final class ControlPlane {
         SortedSet<NodeId> members = ring.topology().settled().memberIds();
         buckets.acknowledgements().advance(settings.self(), members, messages.swim()::ping, now.nanos(), effects);
         effects.addAll(messages.effects());
+        // Only now, because a sync may have published a catalogue among those effects, and this one must follow it.
+        if (buckets.advanceDrops(settings.self(), ring.topology(), messages.swim()::ping, now.nanos(), effects)) {
+            messages.tables().push(now.nanos());
+            effects.addAll(messages.effects());
+        }
         publishOpenAccess(messages, now, effects);
         effects.addAll(clusterJoin.effects());
         rollbackCheck.advance(ring.topology(), messages.swim(), now.nanos(), effects);

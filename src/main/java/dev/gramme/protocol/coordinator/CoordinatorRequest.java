@@ -88,7 +88,7 @@ public sealed interface CoordinatorRequest permits CommandRequest, PutRequest {
         replyTarget()
                 .answer(
                         isOvertakenByDeletion(event.cluster())
-                                ? new PutOutcome.Indeterminate(0, needed(), "the table has just been deleted")
+                                ? new PutOutcome.Indeterminate(0, needed(), "the table or bucket has just been deleted")
                                 : outcome,
                         event);
     }

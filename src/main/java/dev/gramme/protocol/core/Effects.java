@@ -102,6 +102,12 @@ public interface Effects {
     /** Reports entries of an index that the bucket's properties neither have nor show to be dropped. */
     void unknownIndexFound(String bucket, long createdTime);
 
+    /** Reports the partitions in which the drop of a bucket, begun at {@code time}, has had its purge round. */
+    void dropFenced(String bucket, long time, List<Integer> partitions);
+
+    /** Reports that the bucket of a deleted table has received an item. */
+    void deletedItemsFound(String bucket);
+
     /** Reports that the rebuild of an index has passed all partitions of this loop. */
     void indexRebuilt(String bucket, Index index, LoopPartitions passed);
 

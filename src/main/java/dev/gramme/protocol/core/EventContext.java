@@ -30,11 +30,10 @@ public record EventContext(ClusterState cluster, Now now, Effects out) {
     }
 
     /**
-     * Returns the id for a coordinator's requests about a bucket. If that belongs to a deleted table, the id shows that
+     * Returns the id for a coordinator's requests about a bucket. If that was deleted or dropped, the id shows that
      * this node knows it, or the other nodes would refuse the requests ({@link RetiredBuckets}).
      */
     public long nextId(String bucket) {
-        return out.nextId(RequestOrigin.COORDINATOR)
-                | (RetiredBuckets.isRetired(bucket, cluster) ? RetiredBuckets.KNOWN : 0);
+        return out.nextId(RequestOrigin.COORDINATOR) | RetiredBuckets.bitOf(bucket, cluster);
     }
 }

@@ -16,6 +16,7 @@ import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
 import dev.gramme.protocol.dataplane.background.ForegroundLatency;
 import dev.gramme.protocol.dataplane.reads.ParkedEvents;
+import dev.gramme.protocol.drop.DroppedBuckets;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.index.PassProgress;
 import dev.gramme.protocol.message.Message;
@@ -209,7 +210,9 @@ public final class DataPlane {
     }
 
     private void dispatch(DataEvent event, EventContext context, PlaneEffects out) {
-        if (!parts.ringAccess.admits(event, clusterState.view(), out) || !parts.staleRequestGuard.admits(event, out)) {
+        if (!parts.ringAccess.admits(event, clusterState.view(), out)
+                || !parts.staleRequestGuard.admits(event, out)
+                || !DroppedBucketGuard.admits(self, event, clusterState, out)) {
             return;
         }
         switch (event) {
@@ -326,13 +329,13 @@ public final class DataPlane {
      * go into the same log entry, so that a crash keeps both or neither.
      */
     private DataEffect.Persist beforeWrite(DataEffect.Persist write, EventContext context) {
-        List<Mutation> logEntry = write.mutations();
+        List<Mutation> logEntry = DroppedBuckets.without(write.mutations(), clusterState.buckets());
         parts.loads.written(logEntry);
         parts.sortedViews.written(logEntry, context.now().wallMillis());
         parts.snapshot.beforeWrite(logEntry);
         // Stubs and forgotten remains change nothing that indexes or streams see, so they need no outbox entry.
         if (parts.expiredValues.storesStubs(write.writeId()) || parts.erasure.forgets(write.writeId())) {
-            return write;
+            return new DataEffect.Persist(write.writeId(), logEntry);
         }
         return new DataEffect.Persist(write.writeId(), parts.outbox.extend(write.writeId(), logEntry, context));
     }

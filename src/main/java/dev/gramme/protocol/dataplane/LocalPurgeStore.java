@@ -17,6 +17,7 @@ import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
+import dev.gramme.protocol.drop.DropSweep;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -55,6 +56,7 @@ final class LocalPurgeStore implements PurgeStore {
     private final IncompletePartitions incompletePartitions;
     private final BiPredicate<Key, VersionSet> isKept;
     private final OutdatedHints outdatedHints;
+    private final DropSweep drops;
 
     /** @param isKept tells which states must stay, whatever their age */
     LocalPurgeStore(
@@ -65,7 +67,8 @@ final class LocalPurgeStore implements PurgeStore {
             Coordinator coordinator,
             IncompletePartitions incompletePartitions,
             BiPredicate<Key, VersionSet> isKept,
-            OutdatedHints outdatedHints) {
+            OutdatedHints outdatedHints,
+            DropSweep drops) {
         this.replica = replica;
         this.store = store;
         this.hints = hints;
@@ -74,6 +77,7 @@ final class LocalPurgeStore implements PurgeStore {
         this.incompletePartitions = incompletePartitions;
         this.isKept = isKept;
         this.outdatedHints = outdatedHints;
+        this.drops = drops;
     }
 
     @Override
@@ -227,6 +231,9 @@ final class LocalPurgeStore implements PurgeStore {
 
     @Override
     public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
+        if (DropSweep.isMarker(key.key())) {
+            return drops.hasSwept(partition, key);
+        }
         try {
             VersionSet state = store.read(partition, key.key());
             return isPurgeable(state, wallMillis - ageMillis)

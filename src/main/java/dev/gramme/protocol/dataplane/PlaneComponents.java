@@ -35,6 +35,8 @@ import dev.gramme.protocol.dataplane.reads.ParkedEvents;
 import dev.gramme.protocol.dataplane.reads.PlaneReads;
 import dev.gramme.protocol.dataplane.reclaim.ExpiredValues;
 import dev.gramme.protocol.dataplane.reclaim.WriterDelay;
+import dev.gramme.protocol.drop.DropFencing;
+import dev.gramme.protocol.drop.DropSweep;
 import dev.gramme.protocol.erasure.LoopErasure;
 import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.hints.Hints;
@@ -93,6 +95,8 @@ final class PlaneComponents {
     final ExpiredValues expiredValues;
     final WriterDelay writerDelay;
     final LoopErasure erasure;
+    private final DropSweep dropSweep;
+    private final DropFencing dropFencing;
     private final FileTransfers fileTransfers;
     private final BadSectorRepair badSectors;
     private final ReplicaWitness witness;
@@ -165,10 +169,19 @@ final class PlaneComponents {
                 new LocalProposer(acceptor, loopPartitions, settings.heapBytes()),
                 topology.epoch());
 
-        // The purge of tombstones.
+        // The purge of tombstones, and of dropped buckets.
+        this.dropSweep = new DropSweep(loopPartitions, store, hints, budgets.of(BackgroundWork.PURGES));
         OutdatedHints outdatedHints = new OutdatedHints(replica, hints);
         LocalPurgeStore purgeStore = new LocalPurgeStore(
-                replica, store, hints, dots, coordinator, incompletePartitions, this::isKeptForHistory, outdatedHints);
+                replica,
+                store,
+                hints,
+                dots,
+                coordinator,
+                incompletePartitions,
+                this::isKeptForHistory,
+                outdatedHints,
+                dropSweep);
         this.fences = new PartitionFences(self, topology, purgeStore);
         this.purge = new TombstonePurge(
                 self,
@@ -178,6 +191,7 @@ final class PlaneComponents {
                 fences,
                 budgets.of(BackgroundWork.PURGES),
                 topology);
+        this.dropFencing = new DropFencing(loopPartitions, dropSweep, purge);
         this.expiredValues = new ExpiredValues(
                 self,
                 loopPartitions,
@@ -300,6 +314,7 @@ final class PlaneComponents {
         return new Tasks(() -> effects.get().size())
                 .add(expiredValues::tick, expiredValues::isBusy)
                 .add(erasure::tick, erasure::isBusy)
+                .add(dropSweep::tick, dropSweep::isBusy)
                 .add(requests::tick, requests::isBusy)
                 .add(context -> parked.tick(context, effects.get()), parked::isBusy)
                 .add(outbox::tick, outbox::isScanning)
@@ -321,12 +336,14 @@ final class PlaneComponents {
                 .add(witness::tick, witness::isBusy)
                 .add(snapshot::tick)
                 .add(restoreOperation::tick, restoreOperation::isBusy)
-                .add(purge::tick, purge::isBusy);
+                .add(purge::tick, purge::isBusy)
+                .add(dropFencing::tick);
     }
 
     /** A file transfer bypasses the log, so those who follow the writes have seen nothing of its keys. */
     private void receivedAsFile(int partition) {
         indexes.receivedAsFile(partition);
+        dropSweep.receivedAsFile(partition);
         sortedViews.dropAll();
     }
 

@@ -158,6 +158,16 @@ public final class PlaneEffects implements Effects {
     }
 
     @Override
+    public void dropFenced(String bucket, long time, List<Integer> partitions) {
+        effects.add(new DataEffect.TellControl(new ControlEvent.DropFenced(bucket, time, partitions)));
+    }
+
+    @Override
+    public void deletedItemsFound(String bucket) {
+        effects.add(new DataEffect.TellControl(new ControlEvent.DeletedItemsFound(bucket)));
+    }
+
+    @Override
     public void partitionReceived(Proposal.Id proposal, int partition, long keys, long bytes) {
         effects.add(new DataEffect.TellControl(new ControlEvent.PartitionReceived(proposal, partition, keys, bytes)));
     }

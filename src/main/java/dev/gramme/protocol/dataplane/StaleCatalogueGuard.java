@@ -1,10 +1,12 @@
 package dev.gramme.protocol.dataplane;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.Preconditions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
@@ -13,6 +15,7 @@ import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.RetiredBuckets;
+import dev.gramme.protocol.drop.DroppedBuckets;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -22,12 +25,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses to help a coordinator that takes a strong bucket for a plain one, or a deleted table for a live one
- * ({@link RetiredBuckets}). A member that was paused or cut off during such a change can send requests before gossip
- * has told it. Without other nodes it reaches no quorum above one, so its client gets an error in place of a stale
- * value, an unchecked condition or a lost write.
+ * Refuses to help a coordinator that takes a strong bucket for a plain one, or a deleted table or dropped bucket for a
+ * live one ({@link RetiredBuckets}). A member that was paused or cut off during such a change can send requests before
+ * gossip has told it. Without other nodes it reaches no quorum above one, so its client gets an error in place of a
+ * stale value, an unchecked condition or a lost write.
  *
- * <p>Hints and repairs pass, because they may bring writes that were acknowledged already.
+ * <p>Hints and repairs pass, because they may bring writes that were acknowledged already. Only a bucket that is
+ * being dropped takes no hints either.
  */
 final class StaleCatalogueGuard {
 
@@ -35,14 +39,15 @@ final class StaleCatalogueGuard {
             new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket has just become strong: try again");
 
     private static final PutOutcome DELETED =
-            new PutOutcome.Failed(Failure.UNAVAILABLE, "the table has just been deleted: try again");
+            new PutOutcome.Failed(Failure.UNAVAILABLE, "the table or bucket has just been deleted: try again");
 
     private StaleCatalogueGuard() {}
 
     /** Returns whether to handle the request. If not, the sender gets a refusal. */
     static boolean admits(NodeId from, Message.KeyRequest request, EventContext event) {
         ClusterState cluster = event.cluster();
-        if (hasMissedDeletion(from, request.id(), request.key().bucket(), event)) {
+        if (hasMissedDrop(from, request.key(), event)
+                || hasMissedDeletion(from, request.id(), request.key().bucket(), event)) {
             event.out().send(from, RingAccess.refusal(request, DELETED));
             return false;
         }
@@ -68,11 +73,29 @@ final class StaleCatalogueGuard {
             case ListRequest.Survey survey -> admits(from, survey.first(), event);
             case ListRequest.Buckets buckets -> true;
             case ListRequest.Dots dots -> true;
+            case ListRequest.Hinted hinted -> true;
         };
     }
 
     static boolean admits(NodeId from, Message.CoordinatePage request, EventContext event) {
         return !hasMissedDeletion(from, request.id(), request.range().bucket(), event);
+    }
+
+    /** Whether the key's bucket is being dropped. If so, this sends the news, because no node that has it would ask. */
+    private static boolean hasMissedDrop(NodeId from, Key key, EventContext event) {
+        Catalogue catalogue = event.cluster().buckets();
+        if (!catalogue.hasAny(Catalogue.Kind.BEING_DROPPED)) {
+            return false;
+        }
+        String bucket = DroppedBuckets.bucketOf(key);
+        boolean isDropped = DroppedBuckets.isBeingDropped(bucket, catalogue);
+        if (isDropped) {
+            event.out()
+                    .send(
+                            from,
+                            new Message.CataloguePage(List.of(event.cluster().bucket(bucket))));
+        }
+        return isDropped;
     }
 
     /**
@@ -87,7 +110,9 @@ final class StaleCatalogueGuard {
         }
         String retired = TableBuckets.ofItems(bucket);
         List<BucketProperties> news = new ArrayList<>(List.of(cluster.bucket(retired)));
-        news.addAll(TableBuckets.inUse(TableBuckets.prefixOf(retired), cluster.buckets()));
+        if (TableBuckets.isReserved(retired)) {
+            news.addAll(TableBuckets.inUse(TableBuckets.prefixOf(retired), cluster.buckets()));
+        }
         event.out().send(from, new Message.CataloguePage(news));
         return true;
     }

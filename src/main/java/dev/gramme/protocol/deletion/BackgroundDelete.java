@@ -94,8 +94,9 @@ public record BackgroundDelete(
         return new BackgroundDelete(id, began, state, node, revision, partition, range, left.behind(last), deleted, "");
     }
 
-    BackgroundDelete inNextPartition() {
-        return new BackgroundDelete(id, began, state, node, revision, partition + 1, range, range, deleted, "");
+    /** Returns the status at the beginning of a partition. */
+    BackgroundDelete in(int next) {
+        return new BackgroundDelete(id, began, state, node, revision, next, range, range, deleted, "");
     }
 
     BackgroundDelete withOneMore() {

@@ -24,14 +24,15 @@ import dev.gramme.protocol.core.client.InternalClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out one {@link BackgroundDelete} at this node. The progress is stored in a job status, so that another node
- * can take over. Two chains of callbacks run side by side. One lists a page of keys, deletes the versions from before
- * the delete began, and goes on with the next page, partition by partition. The other {@linkplain #save saves} the
- * progress regularly, and stops the job if the stored status overrides it, because the delete was cancelled or another
- * node has taken over.
+ * can take over. Two chains of callbacks run side by side. One lists a page of hints or keys, deletes the versions from
+ * before the delete began, and goes on with the next page, partition by partition. The other {@linkplain #save saves}
+ * the progress regularly, and stops the job if the stored status overrides it, because the delete was cancelled or
+ * another node has taken over.
  */
 final class DeleteJob {
     /**
@@ -47,6 +48,9 @@ final class DeleteJob {
      */
     private static final long MAX_AGE_MILLIS = TimeUnit.MINUTES.toMillis(30);
 
+    private static final int UNKNOWN = -1;
+    private static final int NONE = Integer.MAX_VALUE;
+
     private final NodeId self;
     private final int partitions;
     private final DeletionSettings settings;
@@ -55,6 +59,17 @@ final class DeleteJob {
     private final BackgroundBudget budget;
     /** The progress so far. Both chains replace it, and the stored status lags behind it until the next save. */
     private BackgroundDelete delete;
+
+    /** How many owners the listing of the current partition must read; unknown until its hints are deleted. */
+    private int owners = UNKNOWN;
+
+    private @Nullable Key lastHinted;
+
+    /** The first partition whose hints could not be listed. */
+    private int firstUnsure = NONE;
+
+    /** Whether the job has returned to that partition, and now waits for the members that it needs. */
+    private boolean isRepeating;
 
     private int inFlight;
     /** Why a delete of the current page has failed; empty if none has. */
@@ -105,32 +120,56 @@ final class DeleteJob {
             client.after(BackgroundBudget.RETRY_MILLIS, this::listNext);
             return;
         }
+        if (owners == UNKNOWN) {
+            client.list(new ListCommand.Hinted(delete.partition(), delete.range(), lastHinted), this::listedHints);
+            return;
+        }
         int keys = budget.sliceBytes(settings.keysAtOnce() * BackgroundBudget.KEY_COST_BYTES)
                 / BackgroundBudget.KEY_COST_BYTES;
-        // N may change during a delete, so the coordinator computes the R of each page.
         RequestOptions strict = RequestOptions.STRICT.withTimeoutMillis(settings.requestMillis());
         client.list(
-                new ListCommand.Keys(delete.partition(), delete.left(), Math.max(1, keys), /* values= */ true, strict),
+                new ListCommand.Keys(
+                        delete.partition(), delete.left(), Math.max(1, keys), /* values= */ true, strict.withR(owners)),
                 this::listed);
+    }
+
+    private void listedHints(ListOutcome outcome, Now now) {
+        if (outcome instanceof ListOutcome.Hinted page) {
+            deleteAll(page.entries(), now, at -> {
+                lastHinted = page.last();
+                owners = lastHinted == null ? page.owners() : UNKNOWN;
+                listNext(at);
+            });
+        } else if (isRepeating) {
+            listed(outcome, now);
+        } else {
+            // Too many members are absent to be sure of this partition. Delete what can be found, and come back.
+            firstUnsure = Math.min(firstUnsure, delete.partition());
+            lastHinted = null;
+            owners = 0;
+            listNext(now);
+        }
     }
 
     private void listed(ListOutcome outcome, Now now) {
         switch (outcome) {
-            case ListOutcome.Keys page -> deleteAll(page, now);
+            case ListOutcome.Keys page -> deleteAll(page.entries(), now, at -> goOnBehind(page.last(), at));
             case ListOutcome.Failed failed -> tryAgain(failed.detail());
             case ListOutcome.Buckets other -> throw new IllegalStateException("not a page of keys: " + other);
             case ListOutcome.Survey other -> throw new IllegalStateException("not a page of keys: " + other);
+            case ListOutcome.Hinted other -> throw new IllegalStateException("not a page of keys: " + other);
             case ListOutcome.Dots other -> throw new IllegalStateException("not a page of keys: " + other);
         }
     }
 
-    private void deleteAll(ListOutcome.Keys page, Now now) {
+    /** @param next runs once all deletes have succeeded */
+    private void deleteAll(List<ListOutcome.Entry> entries, Now now, Consumer<Now> next) {
         if (isStopped) {
             return;
         }
-        List<PutCommand> deletes = new ArrayList<>(page.entries().size());
+        List<PutCommand> deletes = new ArrayList<>(entries.size());
         long bytes = BackgroundBudget.KEY_COST_BYTES;
-        for (ListOutcome.Entry entry : page.entries()) {
+        for (ListOutcome.Entry entry : entries) {
             GetOutcome.Read found = entry.value();
             PutCommand command = found == null ? null : deleteOf(entry.name(), found, now);
             if (found != null && command != null) {
@@ -141,9 +180,9 @@ final class DeleteJob {
         budget.used(bytes, now.nanos());
         inFlight = deletes.size();
         failure = "";
-        deletes.forEach(command -> client.put(command, (outcome, at) -> deleted(outcome, page.last(), at)));
+        deletes.forEach(command -> client.put(command, (outcome, at) -> deleted(outcome, next, at)));
         if (deletes.isEmpty()) {
-            goOnBehind(page.last(), now);
+            next.accept(now);
         }
     }
 
@@ -188,7 +227,7 @@ final class DeleteJob {
         return Math.max(delete.began().wallMillis() - LATE_MILLIS, now.confirmedMillis() - MAX_AGE_MILLIS);
     }
 
-    private void deleted(PutOutcome outcome, @Nullable FullName last, Now now) {
+    private void deleted(PutOutcome outcome, Consumer<Now> next, Now now) {
         switch (outcome) {
             case PutOutcome.Written written -> delete = delete.withOneMore();
             // A key of a strong bucket was written since it was listed, so it is spared.
@@ -202,7 +241,7 @@ final class DeleteJob {
             return;
         }
         if (failure.isEmpty()) {
-            goOnBehind(last, now);
+            next.accept(now);
         } else {
             tryAgain(failure);
         }
@@ -210,9 +249,12 @@ final class DeleteJob {
 
     /** @param last the last key that is done; null at the end of the partition */
     private void goOnBehind(@Nullable FullName last, Now now) {
-        delete = last == null ? delete.inNextPartition() : delete.behind(last);
+        delete = last == null ? delete.in(delete.partition() + 1) : delete.behind(last);
+        owners = last == null ? UNKNOWN : owners;
         if (delete.partition() == delete.range().endPartition(partitions)) {
-            delete = delete.over(BackgroundDelete.State.DONE);
+            isRepeating = firstUnsure != NONE;
+            delete = isRepeating ? delete.in(firstUnsure) : delete.over(BackgroundDelete.State.DONE);
+            firstUnsure = NONE;
         }
         listNext(now);
     }
@@ -220,6 +262,8 @@ final class DeleteJob {
     /** Lists the same keys again after a while, without those that were deleted. */
     private void tryAgain(String problem) {
         delete = delete.waitingBecause(problem);
+        // The owners that have answered before may be gone by then.
+        owners = UNKNOWN;
         client.after(settings.retryMillis(), this::listNext);
     }
 
@@ -275,7 +319,10 @@ final class DeleteJob {
             });
             return;
         }
-        jobStore.write(delete, known, (outcome, now) -> {
+        // A node that takes over must not skip the partitions to which this one would return.
+        BackgroundDelete saved =
+                firstUnsure == NONE ? delete : delete.in(firstUnsure).waitingBecause(delete.problem());
+        jobStore.write(saved, known, (outcome, now) -> {
             if (outcome instanceof PutOutcome.Written && !isDeleting) {
                 isDeleting = true;
                 listNext(now);

@@ -26,8 +26,9 @@
  *       time at which the delete began, and lose to later writes ({@link DeleteJob}).
  * </ul>
  *
- * <p>The listing asks enough owners to find every write that W owners have acknowledged. It does not find writes that
- * only fallbacks hold, after a network partition for instance.
+ * <p>In each partition, the job first deletes the values that any member keeps as hints, and then lists all owners that
+ * answer. That finds every write that W nodes have acknowledged, unless W members are absent. Then it deletes what it
+ * can find, and goes through these partitions again before it reports that it is done.
  *
  * <h2>Where a delete is kept</h2>
  *

@@ -2,11 +2,13 @@ package dev.gramme.protocol.message;
 
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
 
 /** One node's answer to a {@link ListRequest}: a page of its keys or buckets in one partition, or its last dots. */
 public sealed interface ListReply extends Message.KeyReply {
@@ -26,6 +28,17 @@ public sealed interface ListReply extends Message.KeyReply {
     record Keys(long id, ReplicaStatus status, KeyPage page, PurgeFence fence) implements Page {}
 
     record Buckets(long id, ReplicaStatus status, BucketPage page) implements Page {}
+
+    /**
+     * @param last the last key that was looked at, if more may follow
+     * @param fence the answering node's promise, than which none of its hints is older
+     */
+    record Hinted(
+            long id,
+            ReplicaStatus status,
+            List<Message.KeyState> hints,
+            @Nullable Key last,
+            PurgeFence fence) implements ListReply {}
 
     sealed interface Page extends ListReply {}
 

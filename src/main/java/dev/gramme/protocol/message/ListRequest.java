@@ -3,10 +3,12 @@ package dev.gramme.protocol.message;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import java.util.List;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks an owner of a partition for a page of a listing, or a member for its last dots. With these, a background delete
@@ -108,6 +110,22 @@ public sealed interface ListRequest extends Message.PartitionRequest {
         @Override
         public ListReply refusal(ReplicaStatus status) {
             return new ListReply.Buckets(id, status, BucketPage.EMPTY);
+        }
+    }
+
+    /**
+     * Asks any member for its hints in a range, in the order of {@link Key#compareEncoded}.
+     *
+     * @param after null for the first page
+     */
+    record Hinted(
+            long id,
+            int partition,
+            KeyRange range,
+            @Nullable Key after) implements ListRequest {
+        @Override
+        public ListReply.Hinted refusal(ReplicaStatus status) {
+            return new ListReply.Hinted(id, status, List.of(), /* last= */ null, PurgeFence.NONE);
         }
     }
 

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 
 /**
  * The replica's side of listings: reads a page of keys or buckets from the store, for a coordinator at this node or
- * another. Hints for others are not listed.
+ * another. Hints for others are listed apart ({@link HintListing}).
  *
  * <p>It also reports this node's last dots. A background delete collects the last dots of all nodes, to spare the
  * versions that are written while it runs.
@@ -36,6 +36,7 @@ final class ListResponder {
     private final DotSource dots;
     private final SortedViews sortedViews;
     private final IncompletePartitions incompletePartitions;
+    private final HintListing hintListing;
     private final FormerMembers formerMembers = new FormerMembers();
 
     ListResponder(
@@ -44,7 +45,9 @@ final class ListResponder {
             PendingStateView stateView,
             DotSource dots,
             IncompletePartitions incompletePartitions,
-            SortedViews sortedViews) {
+            SortedViews sortedViews,
+            HintListing hintListing) {
+        this.hintListing = hintListing;
         this.self = self;
         this.store = store;
         this.stateView = stateView;
@@ -117,6 +120,7 @@ final class ListResponder {
                     then.accept(request.refusal(status), event);
                 }
             }
+            case ListRequest.Hinted hinted -> then.accept(hintListing.answer(hinted, event.cluster()), event);
             case ListRequest.Dots last ->
                 then.accept(replyOrRefusal(request, () -> knownDots(last, event.now())), event);
         }
@@ -197,11 +201,11 @@ final class ListResponder {
     }
 
     /**
-     * Any node may report its dots, but only an owner may list a page. For a strict request, it must be an owner in the
-     * ring that the request names. Other requests name ring 0, and either ring will do.
+     * Any node may report its dots and hints, but only an owner may list a page. For a strict request, it must be an
+     * owner in the ring that the request names. Other requests name ring 0, and either ring will do.
      */
     private boolean mayAnswer(ListRequest request, ClusterState clusterState) {
-        if (request instanceof ListRequest.Dots) {
+        if (request instanceof ListRequest.Dots || request instanceof ListRequest.Hinted) {
             return true;
         }
         return request.ring() == 0

@@ -19,13 +19,13 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.WriteId;
-import dev.gramme.protocol.core.replica.HintedStates;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.core.replica.LocalReplica;
 import dev.gramme.protocol.core.replica.ReadResult;
 import dev.gramme.protocol.core.replica.WriteResult;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.deletion.BackgroundDelete;
+import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -70,7 +70,7 @@ public final class Replica implements LocalReplica {
     public Replica(
             NodeId self,
             ReplicaStore store,
-            HintedStates hinted,
+            Hints hinted,
             DotSource dots,
             IncompletePartitions incompletePartitions,
             SortedViews sortedViews) {
@@ -84,7 +84,14 @@ public final class Replica implements LocalReplica {
         this.hints = new HintWriter(self, stateView, stateMerger, hintFences);
         this.minter = new VersionMinter(dots, clock);
         this.versionWriter = new VersionWriter(stateView, hints, stateMerger, minter, new DocumentWriter(minter));
-        this.listResponder = new ListResponder(self, store, stateView, dots, incompletePartitions, sortedViews);
+        this.listResponder = new ListResponder(
+                self,
+                store,
+                stateView,
+                dots,
+                incompletePartitions,
+                sortedViews,
+                new HintListing(self, hinted, stateView, incompletePartitions));
         this.batchCheck = new BatchReadCheck(self, store, stateView);
     }
 

@@ -7,6 +7,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.RetiredBuckets;
 import dev.gramme.protocol.core.report.MetricEvent;
 
 /**
@@ -49,6 +50,12 @@ final class StateMerger {
         if (owned.contradicts(state) && (isStrong || !TableBuckets.isOfIndex(key.bucket()))) {
             out.count(MetricEvent.VERSION_ALTERED);
             out.versionAltered(key);
+        }
+        // A late hint or a repair brings an item of a deleted table, whose background delete may have passed the key.
+        if (RetiredBuckets.isRetired(key.bucket(), event.cluster())
+                && !TableBuckets.isOfIndex(key.bucket())
+                && state.values().stream().anyMatch(value -> !owned.context().covers(value.dot()))) {
+            out.deletedItemsFound(key.bucket());
         }
         long nowMillis = event.now().wallMillis();
         // A version from a clock that was far ahead makes the remembered writes of both states look old. Keep those

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.model.bucket.BucketDrop;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -167,7 +168,7 @@ public final class Acceptor {
         if (status != ReplicaStatus.OK && cluster.view().topology().settled().owns(self, partition)) {
             return abstain(request, status);
         }
-        Ballot lowest = Register.of(held).promised().max(floor(partition, cluster));
+        Ballot lowest = Register.of(held).promised().max(floor(partition, request.key(), cluster));
         Ballot ballot = ballotOf(request);
         // Lamport 2001, 2.2, P1a: an acceptor takes part in a ballot only if it has promised no higher one.
         if (!(request instanceof VoteRequest.Look) && lowest.isAbove(ballot)) {
@@ -224,11 +225,13 @@ public final class Acceptor {
 
     /**
      * Returns the lowest ballot that this node takes part in. A purge of tombstones drops their keys' promises too, so
-     * all ballots from before the last purge are refused. The fence of a purge includes its time.
+     * all ballots from before the last purge are refused. The fence of a purge includes its time. The same goes for the
+     * drop of the key's bucket.
      */
-    private static Ballot floor(int partition, ClusterState cluster) {
+    private static Ballot floor(int partition, Key key, ClusterState cluster) {
         long purgedMillis = cluster.purgeFences().minimumMergeFence(partition).millis();
-        return new Ballot(HybridLogicalClock.firstOf(purgedMillis), 0, 0);
+        long droppedMillis = cluster.bucket(key.bucket()).drop() instanceof BucketDrop drop ? drop.beganMillis() : 0;
+        return new Ballot(HybridLogicalClock.firstOf(Math.max(purgedMillis, droppedMillis)), 0, 0);
     }
 
     /** Whether the ballot is a {@link #floor}, and no proposer's. The first floor is {@link Ballot#NONE}. */

@@ -27,7 +27,8 @@
  *
  * <p>One node begins a background delete for the bucket of each deleted table ({@link DeletedTables}). A new table of
  * the same name has another bucket, so the delete can't reach its items. Nor does the table's stream show the delete:
- * a proposer that has not heard of the table's deletion refuses it.
+ * a proposer that has not heard of the table's deletion refuses it. An owner that receives an item later, from a hint
+ * or a repair, has the bucket emptied again.
  */
 @NullMarked
 package dev.gramme.protocol.table;

@@ -35,6 +35,9 @@ final class PartitionPurge {
 
     private @Nullable PurgeRound round;
 
+    /** Runs after each round that is committed. */
+    Runnable afterCommit = () -> {};
+
     private long retryNanos;
     private long deadlineNanos;
 

@@ -195,6 +195,7 @@ final class PurgeRounds {
             committedFences.put(purge.partition, round.fence());
             pass.purged(round.keys(), event);
             purge.endRound();
+            purge.afterCommit.run();
             if (purge.isRead()) {
                 begun.remove(purge);
             }

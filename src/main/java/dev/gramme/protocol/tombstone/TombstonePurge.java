@@ -10,6 +10,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.background.ReclaimPace;
+import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import java.util.ArrayDeque;
@@ -201,6 +202,25 @@ public final class TombstonePurge {
             }
             rounds.replied(from, reply, event);
         });
+    }
+
+    /**
+     * Begins a round whose only key is the marker of a dropped bucket. Returns false if this node can't lead one in
+     * the partition now.
+     */
+    public boolean purgeMarker(int partition, KeyDigest marker, Runnable afterCommit, EventContext event) {
+        ClusterView view = event.cluster().view();
+        boolean mayLead = !limits.isOff()
+                && rounds.canLead(view)
+                && rounds.leads(partition, view.topology().settled());
+        if (!mayLead || !(rounds.begin(partition, event) instanceof PartitionPurge purge)) {
+            return false;
+        }
+        purge.afterCommit = afterCommit;
+        PurgeStore.Page page =
+                new PurgeStore.Page(List.of(marker), /* latestMillis= */ 0, /* isInternal= */ true, /* last= */ null);
+        run(event, () -> rounds.add(page, purge, event));
+        return true;
     }
 
     /** Repeats the unanswered questions for other owners' fences at the next tick. */

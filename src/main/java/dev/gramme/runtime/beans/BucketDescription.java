@@ -2,11 +2,13 @@ package dev.gramme.runtime.beans;
 
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
+import dev.gramme.model.bucket.BucketDrop;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperty;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -49,6 +51,10 @@ public final class BucketDescription {
         fields.put("droppedIndexes", droppedIndexes);
         if (properties.table() instanceof TableDefinition table && !table.isDeleted()) {
             fields.put("table", table.text());
+        }
+        if (properties.drop() instanceof BucketDrop drop) {
+            fields.put("dropped", Instant.ofEpochMilli(drop.beganMillis()).toString());
+            fields.put("dropping", properties.isBeingDropped() ? true : null);
         }
         return Json.fromFields(fields, Bucket.class);
     }

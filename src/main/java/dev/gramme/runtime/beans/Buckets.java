@@ -56,6 +56,9 @@ public interface Buckets extends NodeClock {
      */
     Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named);
 
+    /** Begins to drop a bucket, and returns its properties with the drop. Fails like {@link #set}. */
+    Uni<BucketProperties> drop(String bucket);
+
     /**
      * Creates, updates or deletes a DynamoDB table, which is stored in a bucket with a generated name. Fails with the
      * exception that {@code change} throws, if any.

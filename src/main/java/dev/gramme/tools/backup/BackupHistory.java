@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -158,15 +159,29 @@ public final class BackupHistory {
     /** Describes all backups and their clusters. It reads no data file. */
     public BackupList list() throws IOException, InterruptedException {
         Location location = archive.location();
-        DataFiles files = new DataFiles(
-                location.list(DataFiles.FOLDER).stream()
-                        .map(Location.Entry::name)
-                        .toList(),
-                new DamageMarkers(location).files());
-        List<BackupList.Listed> all = readAll(manifest -> listed(manifest, manifest.isSound(files)));
+        List<Location.Entry> stored = location.list(DataFiles.FOLDER);
+        DataFiles files =
+                new DataFiles(stored.stream().map(Location.Entry::name).toList(), new DamageMarkers(location).files());
+        SortedSet<Instant> dataTimes = new ConcurrentSkipListSet<>();
+        List<BackupList.Listed> all = readAll(manifest -> {
+            for (BackupManifest.File file : manifest.files()) {
+                if (manifest.oldestData(file).isAfter(Instant.EPOCH)) {
+                    dataTimes.add(manifest.oldestData(file));
+                    OldBackups.namesIn(file).forEach(files::keep);
+                }
+            }
+            return listed(manifest, manifest.isSound(files));
+        });
+        // No manifest dates these: they are of 0.9, of an interrupted backup, or of a damaged or removed manifest.
+        Set<String> undated = files.unneeded();
+        stored.stream().filter(file -> undated.contains(file.name())).forEach(file -> dataTimes.add(file.modified()));
         Map<String, String> lastOfCluster = new TreeMap<>();
         all.forEach(each -> lastOfCluster.put(String.valueOf(each.clusterId()), each.backup()));
-        return new BackupList(all, readAll(List.copyOf(lastOfCluster.values()), BackupHistory::source), damaged());
+        return new BackupList(
+                all,
+                readAll(List.copyOf(lastOfCluster.values()), BackupHistory::source),
+                damaged(),
+                dataTimes.isEmpty() ? null : dataTimes.first().toString());
     }
 
     private static BackupList.Listed listed(Manifest manifest, boolean isSound) {

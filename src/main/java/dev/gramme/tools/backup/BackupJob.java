@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +79,7 @@ public final class BackupJob {
     private final BackedUpBuckets buckets = new BackedUpBuckets();
     /** Why nodes did not answer, by their ids. */
     private final Map<String, String> absences = new TreeMap<>();
-    /** These don't count as unanswered members: the nodes' fences allow for them, and strong keys need only owners. */
+    /** Like a member that does not answer, each may have the only copies of sloppy writes. */
     private final Set<String> unreadOutsiders = new TreeSet<>();
     /** The sizes of the new files, by their names. */
     private final Map<String, Long> created = new TreeMap<>();
@@ -102,7 +103,12 @@ public final class BackupJob {
     public record Outcome(Manifest manifest, long newFiles, long newBytes, List<Integer> incomplete) {}
 
     /** The parts of the manifest that are known before the copy. */
-    private record Context(Instant began, List<String> predecessors, BackedUpSetup setup, boolean wantsSnapshot) {}
+    private record Context(
+            PreviousBackup previous,
+            Instant began,
+            List<String> predecessors,
+            BackedUpSetup setup,
+            boolean wantsSnapshot) {}
 
     public BackupJob(
             RestClient restClient, Archive archive, boolean nodeAlone, int concurrency, InstantSource localClock) {
@@ -122,8 +128,12 @@ public final class BackupJob {
         }
     }
 
-    /** @param isFull whether to copy everything, and reuse no file of an earlier backup */
-    public Outcome job(Location.Lock lock, Snapshot snapshot, boolean isFull) throws IOException, InterruptedException {
+    /**
+     * @param isFull whether to copy everything, and reuse no file of an earlier backup
+     * @param keep for how long backups are kept, and so may chains keep what is outdated; null for ever
+     */
+    public Outcome job(Location.Lock lock, Snapshot snapshot, boolean isFull, @Nullable Duration keep)
+            throws IOException, InterruptedException {
         Instant began = begin();
         BackupHistory history = new BackupHistory(archive);
         Manifest last = history.newest(history.names(), manifest -> true);
@@ -136,7 +146,7 @@ public final class BackupJob {
                 lastWhole == null ? List.of() : history.predecessorsAfter(lastWhole, overview.clusterId());
         BackedUpSetup setup = BackedUpSetup.read(members, archive.isEncrypted(), own.isEmpty() ? null : own.getLast());
         discardUploads();
-        PreviousBackup previous = new PreviousBackup(archive, isFull ? List.of() : own, began);
+        PreviousBackup previous = new PreviousBackup(archive, isFull ? List.of() : own, began, keep);
         boolean wantsSnapshot =
                 snapshot == Snapshot.ALWAYS || (snapshot == Snapshot.IF_STRONG_BUCKETS && hasStrongBuckets());
         Optional<ParallelBackup> ofSnapshot = wantsSnapshot
@@ -154,7 +164,7 @@ public final class BackupJob {
                 Manifest.nameAfter(history.names(), began),
                 content(
                         backup,
-                        new Context(began, predecessors, setup, wantsSnapshot),
+                        new Context(previous, began, predecessors, setup, wantsSnapshot),
                         ofSnapshot.isPresent(),
                         !incomplete.isEmpty()));
         deleteCreatedExcept(manifest.fileNames(), lock);
@@ -341,7 +351,10 @@ public final class BackupJob {
                 && Manifest.hasStrong(merged)
                 && (context.wantsSnapshot()
                         || members.sources().stream().anyMatch(source -> source.hasSeenTransactionSince(beganNanos)));
-        List<BackupManifest.File> files = backup.files();
+        List<BackupManifest.File> files =
+                backup.files().stream().map(context.previous()::dated).toList();
+        SortedSet<String> unanswered = new TreeSet<>(backup.members(PartitionRead::incomplete));
+        unanswered.addAll(unreadOutsiders);
         return new BackupManifest(
                 Manifest.FORMAT,
                 overview.cluster(),
@@ -356,7 +369,7 @@ public final class BackupJob {
                 files.stream().mapToLong(BackupManifest.File::records).sum(),
                 files.stream().mapToLong(BackupManifest.File::bytes).sum(),
                 merged,
-                backup.members(PartitionRead::incomplete),
+                List.copyOf(unanswered),
                 backup.missing(wanted).stream().boxed().toList(),
                 warnings(backup),
                 duringTransactions,

@@ -192,6 +192,16 @@ public record Manifest(String name, BackupManifest content) {
         return Instant.parse(content.ended());
     }
 
+    /** Returns a time before which all that was deleted or replaced is absent from the chain; the epoch if unknown. */
+    Instant oldestData(BackupManifest.File file) {
+        if (file.oldestData() instanceof String time) {
+            return Instant.parse(time);
+        }
+        return DataFiles.isIncrement(file.file()) || file.changes() != null
+                ? Instant.EPOCH
+                : Instant.parse(content.began());
+    }
+
     /** The data files that it names. Of a chain, that is only the last. */
     Stream<String> fileNames() {
         return files().stream().flatMap(OldBackups::namesIn);

@@ -67,15 +67,28 @@ final class PreviousBackup {
     /** In S3, the files from before {@link #written}. A listing needs one request for a thousand files. */
     private final Set<String> untouched = new HashSet<>();
 
+    /**
+     * By partition, since when its chain may hold outdated states. A full copy has none, so that is when it was last
+     * current. The epoch stands for an unknown time.
+     */
+    private final Map<Integer, Instant> oldestData = new ConcurrentHashMap<>();
+
+    private final @Nullable Duration keep;
     private final Instant now;
     /** Whether this is the first backup of the current hour. */
     private final boolean isNewTurn;
 
+    PreviousBackup(Archive archive, List<Manifest> last, Instant now) throws IOException {
+        this(archive, last, now, /* keep= */ null);
+    }
+
     /**
      * @param last the backups to continue. The later ones take precedence
      * @param now decides which files have their checksums verified
+     * @param keep for how long backups are kept; null for ever
      */
-    PreviousBackup(Archive archive, List<Manifest> last, Instant now) throws IOException {
+    PreviousBackup(Archive archive, List<Manifest> last, Instant now, @Nullable Duration keep) throws IOException {
+        this.keep = keep;
         this.archive = archive;
         this.blocks = new BlockReader(archive);
         this.now = now;
@@ -84,10 +97,14 @@ final class PreviousBackup {
                 last.isEmpty() || hourOf(Instant.parse(last.getLast().content().began())) != hourOf(now);
         this.summarySuffix =
                 "-after-" + (last.isEmpty() ? "none" : last.getLast().name());
-        last.stream()
-                .flatMap(manifest -> manifest.files().stream())
-                .filter(file -> !OldBackups.isOld(file))
-                .forEach(file -> entries.put(file.partition(), file));
+        for (Manifest manifest : last) {
+            for (BackupManifest.File file : manifest.files()) {
+                if (!OldBackups.isOld(file)) {
+                    entries.put(file.partition(), file);
+                    oldestData.put(file.partition(), manifest.oldestData(file));
+                }
+            }
+        }
         archive.location().list(SUMMARIES).stream()
                 .map(Location.Entry::name)
                 .filter(name -> name.matches("p[0-9]{4,}(-after-.*)?"))
@@ -108,16 +125,32 @@ final class PreviousBackup {
         if (entry == null) {
             return new Base(null, Chain.empty(blocks), 0);
         }
+        boolean isTooOld =
+                keep != null && ChainPolicy.isTooOld(oldestData(partition).toEpochMilli(), now.toEpochMilli(), keep);
+        if (isTooOld && DataFiles.isIncrement(entry.file())) {
+            return new Base(null, Chain.empty(blocks), 0);
+        }
         try {
             Chain whole = ChainCache.open(archive, blocks, entry);
             List<ChainPolicy.Link> sound =
                     whole.first(soundFiles(whole, partition)).links();
-            ChainPolicy.Next next = ChainPolicy.next(sound);
+            ChainPolicy.Next next = ChainPolicy.next(isTooOld ? List.of() : sound);
             boolean isReusable = sound.size() == whole.links().size() && !ChainPolicy.isOvergrown(sound);
             return new Base(isReusable ? entry : null, whole.first(next.keptFiles()), next.merges());
         } catch (DamageException e) {
             return afterDamage(e);
         }
+    }
+
+    private Instant oldestData(int partition) {
+        return oldestData.getOrDefault(partition, Instant.EPOCH);
+    }
+
+    /** Returns the entry for the manifest, which says how old the data of its chain may be. */
+    BackupManifest.File dated(BackupManifest.File entry) {
+        Instant oldest = oldestData(entry.partition());
+        boolean isDated = DataFiles.isIncrement(entry.file()) && oldest.isAfter(Instant.EPOCH);
+        return entry.withOldestData(isDated ? oldest.toString() : null);
     }
 
     /** Returns the base of a full copy. */
@@ -132,7 +165,10 @@ final class PreviousBackup {
             return last;
         }
         try {
-            return Json.read(archive.read(SUMMARIES + summaryName(partition)), BackupManifest.File.class);
+            BackupManifest.File copy =
+                    Json.read(archive.read(SUMMARIES + summaryName(partition)), BackupManifest.File.class);
+            oldestData.put(partition, copy.oldestData() instanceof String time ? Instant.parse(time) : Instant.EPOCH);
+            return copy;
         } catch (IOException damaged) {
             return last;
         }
@@ -171,7 +207,8 @@ final class PreviousBackup {
         intact.add(entry.file());
         entries.put(entry.partition(), entry);
         if (isFullCopy) {
-            archive.write(SUMMARIES + summaryName(entry.partition()), Json.write(entry));
+            oldestData.put(entry.partition(), now);
+            archive.write(SUMMARIES + summaryName(entry.partition()), Json.write(entry.withOldestData(now.toString())));
             summaries.add(summaryName(entry.partition()));
         }
     }

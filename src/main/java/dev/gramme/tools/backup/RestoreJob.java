@@ -142,6 +142,10 @@ public final class RestoreJob {
                 && manifest.content().accessKeys() != null;
         RestoreWarnings.of(backup, plan, target, leavesOutAccessKeys)
                 .forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
+        if (!isInPlace || settings.returnDeleted()) {
+            System.err.println("gramme: this restore can bring back data that was erased after "
+                    + manifest.content().began() + ". Erase it again afterwards");
+        }
         buckets.setProperties(
                 bucket -> isCopy || contents.declares(bucket), scope.part().isEmpty());
         if (!buckets.missingBuckets().isEmpty()) {

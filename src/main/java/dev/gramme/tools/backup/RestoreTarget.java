@@ -16,6 +16,7 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.PurgeFence;
+import dev.gramme.protocol.backup.restore.Drops;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestorePlan;
 import dev.gramme.tools.rest.BucketProbe;
@@ -30,11 +31,13 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -77,6 +80,7 @@ public final class RestoreTarget implements RestorePlan.Target {
 
     private final BackupOverview overview;
     private final RestoreMembers members;
+    private final Drops drops;
 
     /** The buckets with properties of their own, as they were at the start. {@link #set} does not update this. */
     private final SortedMap<String, BucketProperties> buckets;
@@ -85,6 +89,7 @@ public final class RestoreTarget implements RestorePlan.Target {
         this.nodes = nodes;
         this.overview = nodes.get("/v1/backup", BackupOverview.class);
         this.buckets = properties(overview.buckets());
+        this.drops = drops(overview.buckets(), System.currentTimeMillis());
         this.members = new RestoreMembers(nodes, up);
     }
 
@@ -177,7 +182,27 @@ public final class RestoreTarget implements RestorePlan.Target {
         return BucketProbe.hasValues(bucket, nodes);
     }
 
-    /** Returns the properties by the names of their buckets. */
+    @Override
+    public Drops drops() {
+        return drops;
+    }
+
+    /** @param atMillis when the buckets had these properties */
+    static Drops drops(List<Bucket> all, long atMillis) {
+        Map<String, Long> beganMillis = new TreeMap<>();
+        Set<String> inProgress = new TreeSet<>();
+        for (Bucket each : all) {
+            if (each.dropped() instanceof String began) {
+                beganMillis.put(each.bucket(), Instant.parse(began).toEpochMilli());
+            }
+            if (each.dropping() != null) {
+                inProgress.add(each.bucket());
+            }
+        }
+        return new Drops(beganMillis, inProgress, atMillis);
+    }
+
+    /** Returns the properties by the names of their buckets. A dropped bucket that has the defaults has none. */
     static SortedMap<String, BucketProperties> properties(List<Bucket> all) {
         SortedMap<String, BucketProperties> byName = new TreeMap<>();
         for (Bucket each : all) {
@@ -190,7 +215,11 @@ public final class RestoreTarget implements RestorePlan.Target {
             }
             String table = each.table();
             bucket.table(table == null ? null : new TableDefinition(table, false));
-            byName.put(each.bucket(), bucket.build());
+            BucketProperties built = bucket.build();
+            if (each.dropped() == null
+                    || !BucketProperty.ALL.stream().allMatch(property -> property.isDefaultIn(built))) {
+                byName.put(each.bucket(), built);
+            }
         }
         return byName;
     }

@@ -24,6 +24,7 @@ import dev.gramme.tools.location.DamageException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -111,8 +112,9 @@ public final class StoredBackup {
      * @param isThorough whether to decode every state, and not only to compare the checksums
      */
     public BackupContents verify(RestoreScope scope, boolean isThorough) throws IOException, InterruptedException {
-        BackupContents contents =
-                new BackupContents(RestoreTarget.properties(buckets()).values());
+        long beganMillis = Instant.parse(manifest.content().began()).toEpochMilli();
+        BackupContents contents = new BackupContents(
+                RestoreTarget.properties(buckets()).values(), RestoreTarget.drops(buckets(), beganMillis));
         boolean isOfAll = isThorough && scope.part().isEmpty();
         wanted = isOfAll ? bucket -> true : scope.bucketsToRead(contents, buckets());
         Verification check = new Verification(archive, blocks, manifest.partitions(), wanted, contents);

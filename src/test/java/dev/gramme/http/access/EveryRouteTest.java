@@ -56,7 +56,7 @@ class EveryRouteTest {
             admin | PUT | buckets/{bucket} backups/keys
             admin | PATCH DELETE | keys/{name}
             admin | POST | cluster/erasure
-            admin | DELETE | cluster/losses cluster/scrub
+            admin | DELETE | buckets/{bucket} cluster/losses cluster/scrub
             """;
 
     private static final List<String> PUBLIC_PREFIXES =
@@ -168,6 +168,9 @@ class EveryRouteTest {
     }
 
     private static String pathOf(String operation) {
+        if (operation.equals("DELETE /v1/buckets/{bucket}")) {
+            return "/v1/buckets/unused";
+        }
         return operation.split(" ")[1].replace("{partition}", "1").replaceAll("[{}]", "")
                 + (operation.equals("DELETE /v1/kv/{bucket}/{key}/") ? "?all=true" : "");
     }

@@ -213,6 +213,11 @@ final class SimulatedNode implements ServingNode, RequestCoordinator, Buckets, C
     }
 
     @Override
+    public Uni<BucketProperties> drop(String bucket) {
+        throw new UnsupportedOperationException("no measured request drops a bucket");
+    }
+
+    @Override
     public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
         return ask(done -> node.process()
                 .changeBuckets(

@@ -45,6 +45,11 @@ public record FixedBuckets(int replicas, int partitions, Now.Trust trust) implem
     }
 
     @Override
+    public Uni<BucketProperties> drop(String bucket) {
+        return Uni.createFrom().failure(new IllegalArgumentException("these buckets do not change"));
+    }
+
+    @Override
     public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
         return Uni.createFrom().failure(new IllegalArgumentException("these buckets do not change"));
     }

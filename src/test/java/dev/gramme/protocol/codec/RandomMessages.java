@@ -156,6 +156,17 @@ public final class RandomMessages {
         return new ShardMessage.Flush(random.nextLong(), shard, number(), stage, List.of(node()));
     }
 
+    private Message aboutHints() {
+        return random.nextBoolean()
+                ? new ListRequest.Hinted(number(), count() % 64, range(), random.nextBoolean() ? key() : null)
+                : new ListReply.Hinted(
+                        number(),
+                        status(),
+                        List.of(new Message.KeyState(key(), number(), state())),
+                        random.nextBoolean() ? key() : null,
+                        PurgeFence.of(fence()));
+    }
+
     private StateDelta delta() {
         return new StateDelta(number(), number(), ballot(), ballot(), key().name());
     }
@@ -329,7 +340,10 @@ public final class RandomMessages {
                         status(),
                         new BucketPage(
                                 List.of(new BucketPage.BucketSize(text(), number(), number())), random.nextBoolean()));
-            case 31 -> new ListRequest.Dots(number(), count() % 64);
+            case 31 ->
+                !isOfPreviousRelease && random.nextBoolean()
+                        ? aboutHints()
+                        : new ListRequest.Dots(number(), count() % 64);
             case 32 -> new ListReply.Dots(number(), status(), state().context().vector());
             case 33 ->
                 new RepairRequest.LeafStates(

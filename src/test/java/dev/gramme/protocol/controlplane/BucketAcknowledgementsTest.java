@@ -18,21 +18,21 @@ class BucketAcknowledgementsTest {
         cluster.at(1).handle(new ControlEvent.SetBucket(1, BucketProperties.defaults("carts", 3)));
     }
 
-    private List<String> errorsOfAnswers() {
+    private List<BucketSet.Result> results() {
         return cluster.at(1).effects.stream()
                 .filter(BucketSet.class::isInstance)
-                .map(effect -> ((BucketSet) effect).error())
+                .map(effect -> ((BucketSet) effect).result())
                 .toList();
     }
 
     @Test
     void a_change_is_acknowledged_once_the_own_disk_has_it() {
         setAtFirstWithFullDisks(2, 3);
-        assertThat(errorsOfAnswers()).isEmpty();
+        assertThat(results()).isEmpty();
 
         cluster.run(100);
 
-        assertThat(errorsOfAnswers()).containsExactly("");
+        assertThat(results()).containsExactly(BucketSet.Result.ACCEPTED);
     }
 
     @Test
@@ -41,7 +41,7 @@ class BucketAcknowledgementsTest {
 
         cluster.run(500);
 
-        assertThat(errorsOfAnswers()).containsExactly("");
+        assertThat(results()).containsExactly(BucketSet.Result.ACCEPTED);
     }
 
     @Test
@@ -51,7 +51,18 @@ class BucketAcknowledgementsTest {
         cluster.run(3_000);
 
         assertThat(cluster.at(2).published).containsKey("carts");
-        assertThat(errorsOfAnswers()).containsExactly(BucketSet.UNSAVED);
+        assertThat(results()).containsExactly(BucketSet.Result.UNSAVED);
+    }
+
+    @Test
+    void further_changes_are_refused_until_the_disk_has_taken_the_first() {
+        setAtFirstWithFullDisks(1, 2, 3);
+        cluster.run(3_000);
+
+        cluster.at(1).handle(new ControlEvent.SetBucket(2, BucketProperties.defaults("orders", 3)));
+
+        assertThat(results()).endsWith(BucketSet.Result.DISK_FULL);
+        assertThat(cluster.at(1).published).doesNotContainKey("orders");
     }
 
     @Test
@@ -61,6 +72,6 @@ class BucketAcknowledgementsTest {
 
         cluster.at(1).handle(new ControlEvent.BucketsSaved(1, /* isSaved= */ true));
 
-        assertThat(errorsOfAnswers()).containsExactly("");
+        assertThat(results()).containsExactly(BucketSet.Result.ACCEPTED);
     }
 }

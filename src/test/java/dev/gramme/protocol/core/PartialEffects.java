@@ -100,6 +100,16 @@ public interface PartialEffects extends Effects {
     }
 
     @Override
+    default void dropFenced(String bucket, long time, List<Integer> partitions) {
+        throw unexpected("report of a drop");
+    }
+
+    @Override
+    default void deletedItemsFound(String bucket) {
+        throw unexpected("report of a deleted table's items");
+    }
+
+    @Override
     default void unknownIndexFound(String bucket, long createdTime) {
         throw unexpected("report of an unknown index");
     }

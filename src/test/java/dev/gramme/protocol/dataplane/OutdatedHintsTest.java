@@ -23,7 +23,6 @@ import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteId;
-import dev.gramme.protocol.core.replica.HintedStates;
 import dev.gramme.protocol.core.replica.WriteResult;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.hints.Hints;
@@ -63,18 +62,7 @@ class OutdatedHintsTest {
 
     /** A new process over the same disk after a clean stop, with the same actors. */
     private Replica bootId() {
-        HintedStates hinted = new HintedStates() {
-            @Override
-            public VersionSet read(int partition, Key key) {
-                return hints.read(partition, key);
-            }
-
-            @Override
-            public @Nullable VersionSet read(int partition, Key key, NodeId hintFor) {
-                return hints.read(partition, key, hintFor);
-            }
-        };
-        return new Replica(self, disk, hinted, disk, disk.losses, new SortedViews(disk, disk.losses, 0));
+        return new Replica(self, disk, hints, disk, disk.losses, new SortedViews(disk, disk.losses, 0));
     }
 
     private final Effects out = new PartialEffects() {

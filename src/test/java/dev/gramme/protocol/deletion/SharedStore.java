@@ -135,6 +135,10 @@ final class SharedStore {
         @Override
         public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
             later(1, () -> {
+                if (command instanceof ListCommand.Hinted) {
+                    then.accept(new ListOutcome.Hinted(List.of(), /* last= */ null, /* owners= */ 0), now());
+                    return;
+                }
                 if (!(command instanceof ListCommand.Keys keys)) {
                     then.accept(new ListOutcome.Dots(CausalContext.of(new Dot(actor, ++number))), now());
                     return;

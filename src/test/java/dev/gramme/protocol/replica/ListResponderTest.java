@@ -50,8 +50,8 @@ class ListResponderTest extends HeldReads implements HintedStates {
     private final SettableFences fences = new SettableFences();
     private final PendingStateView states = new PendingStateView(disk, this);
     private final SortedViews views = new SortedViews(disk, disk.losses, 1 << 20);
-    private final ListResponder responder =
-            new ListResponder(FiveNodes.OWNERS.getFirst(), disk, states, disk, disk.losses, views);
+    private final ListResponder responder = new ListResponder(
+            FiveNodes.OWNERS.getFirst(), disk, states, disk, disk.losses, views, /* hintListing= */ null);
     private final List<ListReply> replies = new ArrayList<>();
     private final List<ListOutcome> outcomes = new ArrayList<>();
     private ClusterView view = FiveNodes.without().view();

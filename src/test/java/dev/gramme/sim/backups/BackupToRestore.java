@@ -6,12 +6,16 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.PageFences;
 import dev.gramme.protocol.backup.restore.BackupContents;
+import dev.gramme.protocol.backup.restore.Drops;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.cluster.RareCase;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -52,7 +56,8 @@ final class BackupToRestore {
     }
 
     BackupContents contents() {
-        BackupContents contents = new BackupContents(buckets);
+        // The bucket that is dropped again and again is left out, as if the backup had met one of its drops.
+        BackupContents contents = new BackupContents(buckets, new Drops(Map.of(), Set.of(Bucket.DROPPED), 0));
         partitions().forEach(partition -> states(partition).forEach(contents::add));
         return contents;
     }

@@ -47,6 +47,7 @@ public final class SimBackup {
     private final long beganNanos;
     private final List<Catalogue> catalogues;
     private final Map<Key, Map<Dot, Excuse>> heldOutside;
+    private final boolean hasUnreadOutsiders;
     private final SortedMap<Integer, Partition> partitions = new TreeMap<>();
 
     SimBackup(
@@ -68,7 +69,8 @@ public final class SimBackup {
                 sources.members().stream().map(id -> nodes.get(id).catalogue()).toList();
         List<NodeId> silent =
                 known.stream().filter(id -> !nodes.containsKey(id)).toList();
-        this.heldOutside = cluster.completeBackups().heldOutside(sources, known, sources.unreadOutsiders(silent));
+        this.heldOutside = cluster.completeBackups().heldOutside(sources, known);
+        this.hasUnreadOutsiders = !sources.unreadOutsiders(silent).isEmpty();
     }
 
     void begin(Map<Integer, SimChain> previous) {
@@ -141,7 +143,8 @@ public final class SimBackup {
                 .cataloguesToMerge(catalogues)
                 .forEach(each -> made.buckets().add(after -> MergedCatalogue.page(each, after)));
         states().forEach(each -> made.states().put(each.key(), each.state()));
-        partitions.forEach((number, partition) -> made.ofAllMembers().set(number, partition.read.isOfAllMembers()));
+        partitions.forEach((number, partition) ->
+                made.ofAllMembers().set(number, partition.read.isOfAllMembers() && !hasUnreadOutsiders));
         return made;
     }
 }

@@ -89,7 +89,7 @@ public final class CatalogueKeepsChanges {
         for (Effect effect : effects) {
             if (effect instanceof ControlEffect.BucketSet answer
                     && unanswered.remove(new Request(process, answer.request())) instanceof Asked asked
-                    && answer.error().isEmpty()) {
+                    && answer.isAccepted()) {
                 NodeId keeper = event instanceof ControlEvent.Received received ? received.from() : process.node();
                 acknowledged(cluster, process.node(), keeper, asked, answer.properties());
             }

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Restores each backup that is called complete. It must have every write or delete that a majority of its owners had
  * acknowledged before the backup began, or a later state of that key. If no member is missing, that holds for every
- * acknowledged write, unless only unread nodes outside the ring had it. It must also have what any of its sources knew
- * of the buckets, and no bucket of another cluster.
+ * acknowledged write, unless only nodes had it that the cluster has forgotten. It must also have what any of its
+ * sources knew of the buckets, and no bucket of another cluster.
  */
 public final class CompleteBackupsHaveEverything extends LiveChecker {
     /**
@@ -72,7 +72,8 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
         Key key = command.key();
         if (!(outcome instanceof PutOutcome.Written written)
                 || !cluster.backups().isRunning()
-                || !BackupContents.isOfClient(key)) {
+                || !BackupContents.isOfClient(key)
+                || key.bucket().equals(Bucket.DROPPED)) {
             return;
         }
         List<SimNode> holders = cluster.nodes().stream()
@@ -110,12 +111,11 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
     /**
      * Returns the writes that only nodes have now which are neither sources nor members. Such a node has left the ring,
      * or its join was cancelled or superseded. A write that a majority of owners had acknowledged is never among them.
-     * The backup must warn about one of the holders, unless the named member knows none of them.
+     * A backup that can't read a known node does not count as one of all members, so only unknown holders excuse it.
      *
      * @param known the nodes that the named member knows
-     * @param warnedAbout those that the backup's warning names
      */
-    public Map<Key, Map<Dot, Excuse>> heldOutside(BackupSources sources, Set<NodeId> known, List<NodeId> warnedAbout) {
+    public Map<Key, Map<Dot, Excuse>> heldOutside(BackupSources sources, Set<NodeId> known) {
         Map<Key, Map<Dot, Excuse>> excuses = new TreeMap<>();
         byKey.values().stream()
                 .flatMap(List::stream)
@@ -128,10 +128,9 @@ public final class CompleteBackupsHaveEverything extends LiveChecker {
                                             || sources.absent().contains(id))) {
                         return;
                     }
-                    boolean isNamed = holders.stream().anyMatch(warnedAbout::contains);
-                    if (isNamed || holders.stream().noneMatch(known::contains)) {
+                    if (holders.stream().noneMatch(known::contains)) {
                         excuses.computeIfAbsent(write.key, first -> new TreeMap<>())
-                                .put(write.dot, isNamed ? Excuse.HELD_OUTSIDE_RING : Excuse.HELD_BY_UNKNOWN_NODE);
+                                .put(write.dot, Excuse.HELD_BY_UNKNOWN_NODE);
                     }
                 });
         return excuses;

@@ -701,7 +701,10 @@ public final class SimCluster {
     private void recordPurge(NodeId id, Mutation.Purge purge, long nowNanos) {
         for (KeyDigest purged : purge.keys()) {
             VersionSet state = node(id).disk().visible().state(purged.key());
-            if (!state.isEmpty() && StateDigest.of(state) == purged.digest()) {
+            // A drop removes live values, for which DropsLeaveNothing answers.
+            if (!state.isEmpty()
+                    && StateDigest.of(state) == purged.digest()
+                    && !purged.key().bucket().equals(Bucket.DROPPED)) {
                 // The time may have gone back since the owners voted.
                 SimClock clock = node(id).clock();
                 long aheadMillis = Math.max(clock.aheadMillis(), history.times().reachedAheadMillis(0, nowNanos));

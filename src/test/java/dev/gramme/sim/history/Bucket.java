@@ -38,6 +38,9 @@ public final class Bucket {
     /** Is emptied and becomes strong while a member misses both. */
     public static final String EMPTIED = STREAMED + "emptied";
 
+    /** Is dropped again and again, and is strong at times. */
+    public static final String DROPPED = STREAMED + "dropped";
+
     /** Exists only in another installation. */
     public static final String FOREIGN = "of-the-other-installation";
 
@@ -73,6 +76,7 @@ public final class Bucket {
                 || key.bucket().equals(LATE_STRONG)
                 || key.bucket().equals(LATE_HISTORY)
                 || key.bucket().equals(EMPTIED)
+                || key.bucket().equals(DROPPED)
                 || key.bucket().equals(Catalogue.AGREEMENTS)
                 || (key.bucket().startsWith(TableBuckets.PREFIX) && key.bucket().endsWith("s"))
                 || key.bucket().equals(ChangeStream.PAGES)

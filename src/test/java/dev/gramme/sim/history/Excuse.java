@@ -68,10 +68,10 @@ public enum Excuse {
      * serves alone knows no bucket's properties.
      */
     CATALOGUE_MISSED(Exemption.STRAY_WRITES),
-    /** When a backup began, only nodes outside the ring had the write, and its warning names one of them. */
-    HELD_OUTSIDE_RING(Exemption.SLOPPY_QUORUMS),
-    /** The same, but the member at {@code --url} knew none of those nodes, so the backup could not warn. */
-    HELD_BY_UNKNOWN_NODE(Exemption.SLOPPY_QUORUMS),
+    /**
+     * When a backup began, all copies of a sloppy write were on nodes outside the ring that its member did not know.
+     */
+    HELD_BY_UNKNOWN_NODE(Exemption.LOST_COPIES),
     /**
      * A member that is removed while it is cut off serves stale reads ({@code replace-a-node.md}). So does, in local
      * quorums, a removed site that is restarted ({@code sites.md}).

@@ -45,6 +45,8 @@ public enum Feature {
     QUERIES,
     /** Tables are used by name, deleted and created again, and a member hears of that late. */
     RECREATED_TABLES,
+    /** A bucket is dropped again and again, and each time becomes another kind. */
+    DROPPED_BUCKET,
     /** A bucket is emptied and becomes strong, and a member hears of that late. */
     EMPTIED_BUCKET,
     /** The last-write-wins bucket has a strict quorum, and other buckets change theirs. */

@@ -163,6 +163,9 @@ final class FeatureScenarios {
             of("tables are created again", Fault.ISOLATE_ONE, Fault.PAUSE, Fault.STALLED_CONNECTIONS)
                     .with(Workload.TABLES)
                     .with(Feature.RECREATED_TABLES),
+            of("a bucket is dropped", Fault.CRASH, Fault.ISOLATE_ONE, Fault.DELAY)
+                    .with(Workload.STRONG)
+                    .with(Feature.DROPPED_BUCKET),
             of("an emptied bucket becomes strong", Fault.CRASH, Fault.REORDER)
                     .with(Workload.IDLE_KEYS)
                     .with(Feature.EMPTIED_BUCKET),

@@ -39,6 +39,7 @@ public final class Swarm {
             Map.entry(Feature.TINY_QUEUES, 0.04),
             Map.entry(Feature.IDLE_DAY, 0.15),
             Map.entry(Feature.REAL_STORAGE, 0.1),
+            Map.entry(Feature.DROPPED_BUCKET, 0.0),
             Map.entry(Feature.FEW_CLIENTS, 0.0),
             Map.entry(Feature.NO_BACKUPS, 0.0));
 

@@ -10,9 +10,11 @@ import dev.gramme.tools.location.Location;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 final class Archives {
     static final RestoreScope ALL = new RestoreScope(null, null, List.of(), null, 0);
@@ -52,9 +54,14 @@ final class Archives {
     }
 
     static BackupJob.Outcome backUp(FakeBackupNode node, Archive archive) throws IOException, InterruptedException {
+        return backUp(node, archive, /* keep= */ null);
+    }
+
+    static BackupJob.Outcome backUp(FakeBackupNode node, Archive archive, @Nullable Duration keep)
+            throws IOException, InterruptedException {
         try (Location.Lock lock = archive.location().tryLock()) {
             return new BackupJob(node.client(), archive, false, 4, Clock.systemUTC())
-                    .job(lock, BackupJob.Snapshot.IF_STRONG_BUCKETS, false);
+                    .job(lock, BackupJob.Snapshot.IF_STRONG_BUCKETS, false, keep);
         }
     }
 }

@@ -161,7 +161,7 @@ class IncompleteBackupTest {
         node(1).others = member("n2", node(2).url()) + outsider;
 
         assertThat(backUp(ExitStatus.OK).err()).containsOnlyOnce("n3 is outside the ring and was not read");
-        assertThat(last().isOfAllMembers()).isTrue();
+        assertThat(last().content().unanswered()).containsExactly("n3");
     }
 
     @Test

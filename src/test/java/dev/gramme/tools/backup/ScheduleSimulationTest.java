@@ -124,7 +124,7 @@ class ScheduleSimulationTest {
         store.changesLeft.set(fault > 11 ? random.nextInt(22) : Integer.MAX_VALUE);
         try (Location.Lock lock = store.tryLock()) {
             Manifest manifest = new BackupJob(node.client(), archive, false, 4, local)
-                    .job(lock, BackupJob.Snapshot.IF_STRONG_BUCKETS, false)
+                    .job(lock, BackupJob.Snapshot.IF_STRONG_BUCKETS, false, /* keep= */ null)
                     .manifest();
             new Pruning(archive, lock).run(manifest, RETENTION);
         } catch (IOException e) {

@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BucketJson {
     /** Fields that an answer has and a request may repeat. Their values are ignored. */
-    private static final Set<String> IGNORED = Set.of("bucket", "n", "chosenQuorums", "droppedIndexes");
+    private static final Set<String> IGNORED =
+            Set.of("bucket", "n", "chosenQuorums", "droppedIndexes", "dropped", "dropping");
 
     private final Buckets buckets;
 

@@ -95,6 +95,7 @@ public final class BucketListings {
         Client client = Client.of(http);
         List<BucketList.BucketSize> sizes = listing.sizes().values().stream()
                 .filter(size -> size.bucket().startsWith(prefix))
+                .filter(size -> !isDropped(catalogue.get(size.bucket()), size.keys()))
                 // Grants know the bucket of a table by another name.
                 .filter(size -> client == null || client.may(Permission.READ, size.bucket()))
                 .map(size -> new BucketList.BucketSize(
@@ -106,6 +107,11 @@ public final class BucketListings {
         String link = ForwardedPrefix.before(
                 PATH + '?' + AFTER + sizes.getLast().bucket() + (prefix.isEmpty() ? "" : "&prefix=" + prefix), http);
         return Reply.json(200, new BucketList(sizes, link)).header("Link", "<" + link + ">; rel=\"next\"");
+    }
+
+    /** A store may still name a bucket whose keys it has removed. */
+    private static boolean isDropped(@Nullable BucketProperties bucket, long keys) {
+        return bucket != null && (bucket.isBeingDropped() || (bucket.isVacant() && keys == 0));
     }
 
     private static @Nullable String tableName(@Nullable BucketProperties bucket) {

@@ -23,6 +23,7 @@ import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
@@ -35,12 +36,12 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Lists the buckets, and reads and sets the properties of each. Buckets are not created: a bucket without properties of
- * its own has the defaults.
+ * Lists the buckets, reads and sets the properties of each, and drops them. Buckets are not created: a bucket without
+ * properties of its own has the defaults.
  *
  * <p>A PUT names only the properties to change. Most changes are stored at this node and then spread to the others.
- * Making a bucket strong or beginning a change stream needs nearly all members ({@link StrongBuckets}), and the bucket
- * that stores a DynamoDB table has rules of its own ({@link #setOfTable}).
+ * Making a bucket strong, dropping it or beginning a change stream needs nearly all members ({@link StrongBuckets}),
+ * and the bucket that stores a DynamoDB table has rules of its own ({@link #setOfTable}).
  */
 @Path("/v1/buckets")
 @Produces(MediaType.WILDCARD)
@@ -96,6 +97,24 @@ public class BucketResource {
                     .map(set -> Reply.json(200, bucketJson.show(set, BucketJson.droppedIndexes(current, set))))
                     .onFailure(IllegalArgumentException.class)
                     .transform(failure -> JsonBody.invalid(String.valueOf(failure.getMessage())));
+        });
+    }
+
+    @DELETE
+    @Path("{bucket}")
+    public Uni<Reply> drop(@PathParam("bucket") String bucket, @Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.BUCKET_DROP, http, () -> {
+            KeyPath.checkBucketName(bucket);
+            // A client that passes a prefix, say, must not lose the whole bucket.
+            if (http.request().query() instanceof String query && !query.isEmpty()) {
+                throw ProblemKind.BAD_PARAMETER.exception(
+                        "a bucket is dropped as a whole: to delete some keys, use DELETE /v1/kv/" + bucket);
+            }
+            return strongBuckets
+                    .drop(bucket)
+                    .map(dropped -> Reply.json(202, bucketJson.show(dropped)))
+                    .onFailure(IllegalArgumentException.class)
+                    .transform(failure -> ProblemKind.BUCKET_REFUSED.exception(String.valueOf(failure.getMessage())));
         });
     }
 

@@ -25,9 +25,9 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Carries out the two changes of a bucket that nearly every member must know of: making it strong, and beginning a
- * change stream. {@link AbsentMembers} decides who may be missing. If too many are missing before the change, it is
- * refused. If too many fail to confirm it afterwards, its outcome is reported as indeterminate.
+ * Carries out the changes of a bucket that nearly every member must know of: making it strong, beginning a change
+ * stream, and dropping it. {@link AbsentMembers} decides who may be missing. If too many are missing before the change,
+ * it is refused. If too many fail to confirm it afterwards, its outcome is reported as indeterminate.
  */
 @Singleton
 public final class StrongBuckets {
@@ -57,6 +57,18 @@ public final class StrongBuckets {
         Function<AbsentMembers, Optional<Rejection>> rule = absent -> absent.rejectionOfStream(before);
         return requireMembers(rule, streamed.bucket() + " can't begin a stream now")
                 .chain(() -> setAndConfirm(streamed, named, rule, "has a stream"));
+    }
+
+    /** Begins to drop the bucket, and waits until no quorum of members serves it any more. */
+    Uni<BucketProperties> drop(String bucket) {
+        BucketProperties before = buckets.properties(bucket);
+        Function<AbsentMembers, Optional<Rejection>> rule = absent -> absent.rejectionOfDrop(before);
+        return requireMembers(rule, bucket + " can't be dropped now")
+                .chain(() -> buckets.drop(bucket))
+                .call(() -> announceToMembers()
+                        .invoke(absent -> rule.apply(absent).ifPresent(rejection -> {
+                            throw unconfirmed(bucket, "is being dropped", rejection);
+                        })));
     }
 
     private Uni<AbsentMembers> requireMembers(Function<AbsentMembers, Optional<Rejection>> rule, String refusal) {

@@ -184,7 +184,8 @@ public class BackupResource {
                 /* keptKeys= */ true,
                 owned,
                 backups.mustHandOff(node.id(), settled),
-                buckets.catalogue().list(Catalogue.Kind.USED).stream()
+                buckets.catalogue().list(Catalogue.Kind.ANY).stream()
+                        .filter(each -> !each.isRetired())
                         .map(each ->
                                 BucketDescription.forBackup(each, buckets.view().ring()))
                         .toList(),

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.backup.chain;
 
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -34,6 +35,14 @@ public final class ChainPolicy {
         return !chain.isEmpty()
                 && chain.stream().mapToLong(Link::addedBytes).sum()
                         > MAX_GROWTH * chain.getLast().liveBytes();
+    }
+
+    /**
+     * Whether a chain must give way to a full copy at its next change, because it would keep the states that are
+     * replaced or deleted since {@code oldestMillis} for longer than backups are kept.
+     */
+    public static boolean isTooOld(long oldestMillis, long nowMillis, Duration keep) {
+        return nowMillis - oldestMillis > keep.toMillis();
     }
 
     public static Next next(List<Link> chain) {

@@ -29,8 +29,15 @@ public final class BackupContents {
     private final Set<String> withPlainValues = new HashSet<>();
     private final BackedUpTransactions transactions = new BackedUpTransactions();
 
-    /** @param manifest the buckets that had properties of their own */
+    private final Drops drops;
+
     public BackupContents(Collection<BucketProperties> manifest) {
+        this(manifest, Drops.NONE);
+    }
+
+    /** @param manifest the buckets that had properties of their own */
+    public BackupContents(Collection<BucketProperties> manifest, Drops drops) {
+        this.drops = drops;
         manifest.forEach(bucket -> declared.put(bucket.bucket(), bucket));
         names.addAll(declared.keySet());
     }
@@ -73,6 +80,10 @@ public final class BackupContents {
 
     public BackedUpTransactions transactions() {
         return transactions;
+    }
+
+    Drops drops() {
+        return drops;
     }
 
     SortedSet<String> names() {

@@ -7,6 +7,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.drop.DroppedBuckets;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +38,10 @@ public final class RestorePlan {
         /** Whether the cluster remembers that it has deleted the table in this bucket; empty if it does not tell. */
         Optional<Boolean> isDeletedTable(String bucket);
 
+        default Drops drops() {
+            return Drops.NONE;
+        }
+
         /** Empty if the bucket can't be listed. */
         Optional<Boolean> hasValues(String bucket);
     }
@@ -56,7 +61,8 @@ public final class RestorePlan {
 
     /**
      * @param skipped the names of buckets and tables to leave out
-     * @param returnsDeleted whether the items of a deleted table go into a later table of the same name
+     * @param returnsDeleted whether a dropped bucket comes back, and the items of a deleted table go into a later
+     *     table of the same name
      */
     public RestorePlan(BackupContents backup, Target target, List<String> skipped, boolean returnsDeleted) {
         this.backup = backup;
@@ -87,6 +93,12 @@ public final class RestorePlan {
                     findings.notes.add(
                             "bucket " + bucket + " is left out: its table did not exist when the backup began");
                 }
+            } else if (backup.drops()
+                            .obstacle(bucket, target.drops(), returnsDeleted)
+                            .orElse(null)
+                    instanceof String why) {
+                findings.leaveOut(bucket);
+                findings.notes.add("bucket " + bucket + " is left out, because " + why);
             } else {
                 new BucketComparison(backup, target, findings).compare(bucket);
             }
@@ -109,16 +121,26 @@ public final class RestorePlan {
         if (only.isTable() && table != null) {
             selectTable(table, only, returnsDeleted);
         } else if (!only.isTable() && backup.names().contains(only.name()) && !TableBuckets.isReserved(only.name())) {
-            selectBucket(backup.needs(only.name(), target.replicas()), only);
+            selectBucket(backup.needs(only.name(), target.replicas()), only, returnsDeleted);
         } else {
             findings.differences.add("the backup has no " + (only.isTable() ? "table " : "bucket ") + only.name()
                     + (table == null ? "" : ", but a table of that name. Use --table"));
         }
     }
 
-    private void selectBucket(BucketProperties original, Selection only) {
+    private void selectBucket(BucketProperties original, Selection only, boolean returnsDeleted) {
         findings.detours.remove(original.bucket());
-        if (only.newName() == null) {
+        // A copy revives nothing in the cluster, but needs a backup that has the whole bucket.
+        Drops ofCluster = only.newName() == null ? target.drops() : Drops.NONE;
+        if (backup.drops()
+                        .obstacle(original.bucket(), ofCluster, returnsDeleted)
+                        .orElse(null)
+                instanceof String why) {
+            findings.differences.add("bucket " + original.bucket() + " can't be restored, because " + why);
+        } else if (only.newName() instanceof String name
+                && target.drops().inProgress().contains(name)) {
+            findings.differences.add(DroppedBuckets.refusal(name) + ". Wait for that, or choose another name");
+        } else if (only.newName() == null) {
             new BucketComparison(backup, target, findings).compare(original.bucket());
         } else {
             BucketProperties copy = only.copyOf(original);

@@ -32,6 +32,7 @@ import dev.gramme.protocol.coordinator.StoredSize;
 import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.protocol.coordinator.get.GetOperation;
 import dev.gramme.protocol.coordinator.list.DotsOperation;
+import dev.gramme.protocol.coordinator.list.HintedOperation;
 import dev.gramme.protocol.coordinator.list.Pages;
 import dev.gramme.protocol.coordinator.list.SurveyOperation;
 import dev.gramme.protocol.coordinator.put.ForwardedCommand;
@@ -118,6 +119,7 @@ public final class Coordinator {
             case ListCommand.Page page -> Pages.start(client, page, event, context);
             case ListCommand.ExpiredItems items -> context.local().listExpired(client, items, event);
             case ListCommand.Survey survey -> SurveyOperation.start(client, survey, event, context);
+            case ListCommand.Hinted hinted -> HintedOperation.start(client, hinted, event, context);
             case ListCommand.Dots dots -> DotsOperation.start(client, dots, event, context);
         }
     }

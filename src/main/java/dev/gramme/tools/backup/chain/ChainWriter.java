@@ -144,7 +144,8 @@ public final class ChainWriter implements Closeable {
                 /* stamp= */ 0,
                 List.of(),
                 /* changes= */ null,
-                new BackupManifest.Head(contents.offset(), contents.size(), contents.crc(), result.values()));
+                new BackupManifest.Head(contents.offset(), contents.size(), contents.crc(), result.values()),
+                /* oldestData= */ null);
     }
 
     public long storedBytes() {

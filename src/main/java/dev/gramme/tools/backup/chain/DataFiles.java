@@ -53,6 +53,10 @@ public final class DataFiles {
         return NAME.matcher(file).matches();
     }
 
+    public static boolean isIncrement(String file) {
+        return file.endsWith(".inc");
+    }
+
     static String newName(int partition, @Nullable String parent) {
         return String.format(Locale.ROOT, "p%04d-%016x-", partition, new SecureRandom().nextLong())
                 + (parent == null ? "full.gb" : NAME.matcher(parent).replaceFirst("$2.inc"));

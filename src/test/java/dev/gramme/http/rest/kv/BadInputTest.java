@@ -183,7 +183,7 @@ class BadInputTest {
         "PUT,/v1/kv/b?x=a/b,POST",
         "PUT,/v1/kv/b,POST",
         "PUT,/v1/explain/b/k,GET",
-        "DELETE,/v1/buckets/b,PUT",
+        "POST,/v1/buckets/b,PUT",
         "POST,/v1/cluster/members,GET"
     })
     void an_unsupported_method_is_a_405_that_names_the_supported_ones(String method, String path, String allowed) {

@@ -41,6 +41,11 @@ public final class MiniClusterBuckets implements Buckets, VectorClocks {
     }
 
     @Override
+    public Uni<BucketProperties> drop(String bucket) {
+        throw new UnsupportedOperationException("only the test changes these buckets");
+    }
+
+    @Override
     public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
         throw new UnsupportedOperationException("only the test changes these buckets");
     }

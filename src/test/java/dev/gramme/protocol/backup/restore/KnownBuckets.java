@@ -19,8 +19,12 @@ import java.util.function.Predicate;
  * @param unlistable the buckets whose listing fails, and of which the cluster does not tell whether they were deleted
  */
 public record KnownBuckets(
-        Collection<BucketProperties> all, Predicate<String> withValues, Collection<String> unlistable)
+        Collection<BucketProperties> all, Predicate<String> withValues, Collection<String> unlistable, Drops drops)
         implements RestorePlan.Target {
+    public KnownBuckets(Collection<BucketProperties> all, Predicate<String> withValues, Collection<String> unlistable) {
+        this(all, withValues, unlistable, Drops.NONE);
+    }
+
     public KnownBuckets(Collection<BucketProperties> all, Predicate<String> withValues) {
         this(all, withValues, List.of());
     }

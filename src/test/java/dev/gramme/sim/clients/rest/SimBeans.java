@@ -132,6 +132,11 @@ class SimBeans implements RequestCoordinator, Buckets, VectorClocks {
     }
 
     @Override
+    public Uni<BucketProperties> drop(String bucket) {
+        throw new UnsupportedOperationException("writes drop no bucket");
+    }
+
+    @Override
     public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperty<?>> named) {
         throw new UnsupportedOperationException("writes change no bucket");
     }

@@ -1,0 +1,85 @@
+package dev.gramme.protocol.dataplane;
+
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.drop.DroppedBuckets;
+import dev.gramme.protocol.strong.StrongKeyMachine;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Refuses the requests of this node's clients for a bucket that is being dropped. */
+final class DroppedBucketGuard {
+    private DroppedBucketGuard() {}
+
+    /** Returns whether to handle the event. If not, it has been answered. */
+    static boolean admits(NodeId self, DataEvent event, ClusterState cluster, PlaneEffects out) {
+        Catalogue catalogue = cluster.buckets();
+        if (!catalogue.hasAny(Catalogue.Kind.ONCE_DROPPED) || !(event instanceof DataEvent.ClientRequest request)) {
+            return true;
+        }
+        if (request instanceof DataEvent.Put put && put.command().action() instanceof Action.Repeatable action) {
+            return admitsInternal(self, put, action, cluster, out);
+        }
+        Optional<String> dropped = bucketsOf(request)
+                .filter(bucket -> DroppedBuckets.isBeingDropped(bucket, catalogue))
+                .findFirst();
+        dropped.ifPresent(bucket -> refuse(request, DroppedBuckets.refusal(bucket), out));
+        return dropped.isEmpty();
+    }
+
+    /** A transaction or a stream may outlive its strong bucket, whose name may even belong to another kind by now. */
+    private static boolean admitsInternal(
+            NodeId self, DataEvent.Put put, Action.Repeatable action, ClusterState cluster, PlaneEffects out) {
+        Key key = put.command().key();
+        if (cluster.bucket(key.bucket()).drop() == null || cluster.policy(key) == ConflictPolicy.STRONG) {
+            return true;
+        }
+        // The lock went with its key. The transaction must still end, and write its keys in other buckets.
+        out.putDone(
+                put.request(),
+                action instanceof Action.Release
+                        ? StrongKeyMachine.found(VersionSet.EMPTY, self, /* acks= */ 1)
+                        : new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket " + key.bucket() + " was dropped"));
+        return false;
+    }
+
+    private static Stream<String> bucketsOf(DataEvent.ClientRequest request) {
+        return switch (request) {
+            case DataEvent.Put put ->
+                Stream.of(DroppedBuckets.bucketOf(put.command().key()));
+            case DataEvent.Renew renew -> Stream.of(renew.renewal().key().bucket());
+            case DataEvent.Get get ->
+                Stream.of(DroppedBuckets.bucketOf(get.command().key()));
+            case DataEvent.Restore restore ->
+                restore.keyStates().stream().map(each -> each.key().bucket());
+            case DataEvent.ListPage list ->
+                (list.command() instanceof ListCommand.Survey survey ? survey.first() : list.command())
+                                instanceof ListCommand.Page page
+                        ? Stream.of(page.bucket())
+                        : Stream.empty();
+        };
+    }
+
+    private static void refuse(DataEvent.ClientRequest request, String why, PlaneEffects out) {
+        Failure failure = Failure.BUCKET_DROPPED;
+        switch (request) {
+            case DataEvent.Put put -> out.putDone(put.request(), new PutOutcome.Failed(failure, why));
+            case DataEvent.Renew renew -> out.putDone(renew.request(), new PutOutcome.Failed(failure, why));
+            case DataEvent.Get get -> out.getDone(get.request(), new GetOutcome.Failed(failure, why));
+            case DataEvent.ListPage list -> out.listDone(list.request(), new ListOutcome.Failed(failure, why));
+            case DataEvent.Restore restore ->
+                out.add(new DataEffect.Answer(restore.request(), new RestoreOutcome(failure, why)));
+        }
+    }
+}
