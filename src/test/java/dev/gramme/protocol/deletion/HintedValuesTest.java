@@ -87,11 +87,12 @@ class HintedValuesTest {
     void two_fallbacks_have_a_value_that_they_do_not_deliver() {
         owners.forEach(cluster::down);
         cluster.put(fallbacks.getFirst(), CART, CausalContext.EMPTY, "milk");
+        cluster.heal();
         cluster.lost = flight -> flight.message() instanceof Message.ReplicaPut put
                 && put.key().equals(CART)
                 && fallbacks.contains(flight.from());
-        cluster.heal();
         cluster.sleep(2_000);
+        assertThat(cluster.held(owners.getFirst(), CART).isEmpty()).isTrue();
     }
 
     private void pass(int millis) {
