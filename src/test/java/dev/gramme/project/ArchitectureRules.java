@@ -52,7 +52,7 @@ final class ArchitectureRules {
             List.of(IOException.class, UncheckedIOException.class, OutputStream.class, ByteArrayOutputStream.class);
 
     private static final List<String> STATE_MACHINES =
-            List.of("replica", "hints", "tombstone", "membership", "deletion", "outbox", "catalogue", "clock");
+            List.of("hints", "tombstone", "membership", "deletion", "outbox", "catalogue", "clock");
 
     private final String root;
 
@@ -71,6 +71,8 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("link", "compat"));
         rules.add(stateMachineUses("compat", "catalogue"));
         rules.add(stateMachineUses("coordinator"));
+        rules.add(stateMachineUses("replica", "hints"));
+        rules.add(stateMachineUses("drop", "replica", "hints", "tombstone", "index", "deletion"));
         rules.add(stateMachineUses("filetransfer", "replica"));
         rules.add(stateMachineUses("damage", "replica"));
         rules.add(stateMachineUses("antientropy", "filetransfer"));

@@ -25,7 +25,6 @@ import dev.gramme.protocol.core.history.UnsentChanges;
 import dev.gramme.protocol.core.history.ValueChange;
 import dev.gramme.protocol.deletion.BackgroundDelete;
 import dev.gramme.protocol.deletion.StoredDeletes;
-import dev.gramme.protocol.drop.DroppedBuckets;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.index.ExpiredSiblings;
 import dev.gramme.protocol.index.PassMarkers;
@@ -141,7 +140,7 @@ public record KeyRemains(ClusterState cluster, long beganMillis, long purgeAgeMi
 
     private boolean isDropped(String bucket) {
         return RetiredBuckets.isRetired(bucket, cluster)
-                || DroppedBuckets.isBeingDropped(bucket, cluster.buckets())
+                || cluster.bucket(bucket).isBeingDropped()
                 || (Entries.indexedBucketOf(bucket) != null && Entries.isDropped(bucket, cluster));
     }
 
