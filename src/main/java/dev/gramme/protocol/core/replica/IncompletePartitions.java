@@ -55,8 +55,8 @@ public interface IncompletePartitions {
 
     /**
      * Whether {@link #markAllIncomplete} was ever called while this directory held data, as after the node was rolled
-     * back to an earlier ring, or removed. It may have accepted writes alone until then, in any partition, and hold their
-     * only copy. So the node hands a partition to its owners before it drops it.
+     * back to an earlier ring, or removed. It may have accepted writes alone until then, in any partition, and hold
+     * their only copy. So the node hands a partition to its owners before it drops it.
      */
     default boolean hasRejoined() {
         return false;
