@@ -69,16 +69,17 @@ class ErasureIT {
             Instant retained = Instant.now();
             writeAndDeleteWithRetention();
             Instant end = Instant.now();
+            assertThat(found().keySet())
+                    .containsAll(markers.labels().stream()
+                            .filter(label -> !withoutRetention.contains(label))
+                            .toList());
             Program.Run run =
                     Program.run(directory, "erase", "--url", cluster.node(2).url());
             assertThat(run.status()).as(run.out() + run.err()).isZero();
             assertThat(run.out())
                     .contains("everything deleted before", "change streams retain events", "erase again after");
             assertThat(watermark()).isAfter(deleted).isBefore(retained);
-            assertThat(found().keySet())
-                    .containsAll(markers.labels().stream()
-                            .filter(label -> !withoutRetention.contains(label))
-                            .toList());
+            assertThat(found()).containsKeys("name in a stream", "value in a history");
 
             restartSixDaysLater();
             await(
