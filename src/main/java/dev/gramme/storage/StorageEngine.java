@@ -126,6 +126,7 @@ final class StorageEngine {
     private LogRecovery.Result recover(Disk disk, StartFiles start) throws IOException {
         NeededSegments needed = start.checkpoint().needed();
         LogReplay replay = new LogReplay(stores, needed);
+        stores.partitionFiles().setReplaying(true);
         LogRecovery.Result result = new LogRecovery(
                         disk,
                         directory.logDirectory(),
@@ -134,6 +135,7 @@ final class StorageEngine {
                         start.logEnd(),
                         replay)
                 .recover(needed.first());
+        stores.partitionFiles().setReplaying(false);
         stores.states().replayEnded();
         if (!result.damage().isEmpty()) {
             // All partitions share the log, so the lost frames may have had writes to any of them.

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.log.PersistCallback.Outcome;
@@ -115,6 +116,8 @@ class WaitingWritesTest {
         Fixture.markAllComplete(storage);
         persistNow(storage, set(P, OLD));
         assertThat(storage.checkpoint()).isTrue();
+        // The replay of this purge looks for the file before it comes to the drop.
+        persistNow(storage, new Mutation.Purge(P, PurgeFence.NONE, List.of(new KeyDigest(Fixture.key(P), 1))));
         persistNow(storage, new Mutation.DropPartition(P), set(P, NEW));
         denyLog();
 

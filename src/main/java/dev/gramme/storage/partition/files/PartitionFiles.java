@@ -56,6 +56,7 @@ public final class PartitionFiles {
     private volatile IntPredicate mayBePurged = partition -> true;
 
     private volatile Runnable onChange = () -> {};
+    private volatile boolean isReplaying;
 
     /**
      * @param fileVersions by partition, the valid version of its file, as the last checkpoint left it. The log has
@@ -117,6 +118,11 @@ public final class PartitionFiles {
      */
     public void mayBePurged(IntPredicate purged) {
         mayBePurged = purged;
+    }
+
+    /** While the log is replayed, a missing file counts as empty. {@link #reportMissing} must follow the replay. */
+    public void setReplaying(boolean isReplaying) {
+        this.isReplaying = isReplaying;
     }
 
     /** Calls {@code listener}, from now on, when a file was opened or has changed, so that a merge may be due. */
@@ -228,6 +234,10 @@ public final class PartitionFiles {
         // in memory.
         if (file != null || !known.has(partition)) {
             return file;
+        }
+        // A later entry of the log may drop the partition, and explain why its file is gone.
+        if (isReplaying && isMissing(context.partitionFile(partition))) {
+            return null;
         }
         synchronized (open.lock(partition)) {
             file = known.has(partition) ? openNow(partition) : null;
