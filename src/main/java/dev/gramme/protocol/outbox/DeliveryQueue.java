@@ -42,6 +42,9 @@ public final class DeliveryQueue implements ScanTarget {
     static final Knob MAX_IN_MEMORY = new Knob("pending updates in memory", 16_384, 8);
     static final int MAX_KEY_BYTES = 4 << 20;
 
+    /** Drops need no admission, so this bounds what they add to the queue of a log that waits for room. */
+    static final int MAX_UNWRITTEN_DROPS = 16_384;
+
     /** The least time between two rounds of deliveries. Larger batches cost less for each entry. */
     private static final int PAUSE_MILLIS = 20;
 
@@ -68,6 +71,8 @@ public final class DeliveryQueue implements ScanTarget {
 
     /** The last log entry that adds updates, until it is durable. */
     private @Nullable WriteId lastWrite;
+
+    private int unwrittenDrops;
 
     public DeliveryQueue(OutboxStore store, Predicate<Key> isOwnEntry, Knobs knobs) {
         this.store = store;
@@ -205,7 +210,7 @@ public final class DeliveryQueue implements ScanTarget {
 
     /** Returns whether a round of deliveries begins now. */
     public boolean tryBeginRound(EventContext event) {
-        if (open.isEmpty() || event.nanos() < nextRoundNanos) {
+        if (open.isEmpty() || event.nanos() < nextRoundNanos || unwrittenDrops >= MAX_UNWRITTEN_DROPS) {
             return false;
         }
         nextRoundNanos = event.nanosIn(PAUSE_MILLIS);
@@ -305,7 +310,27 @@ public final class DeliveryQueue implements ScanTarget {
         }
         delivered.clear();
         if (!drops.isEmpty()) {
-            out.persist(drops);
+            unwrittenDrops += drops.size();
+            out.await(out.persist(drops), new Drops(drops.size()));
+        }
+    }
+
+    /** The drops of one log entry. */
+    private final class Drops implements WriteWaiter {
+        private final int count;
+
+        Drops(int count) {
+            this.count = count;
+        }
+
+        @Override
+        public void persisted(WriteId writeId, EventContext event) {
+            unwrittenDrops -= count;
+        }
+
+        @Override
+        public boolean mayWaitForDisk() {
+            return false;
         }
     }
 

@@ -18,6 +18,7 @@ import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.EmptyOutboxStore;
@@ -165,6 +166,9 @@ class EntryDeliveryTest {
                 persisted.addAll(mutations);
                 return new WriteId(2);
             }
+
+            @Override
+            public void await(WriteId writeId, WriteWaiter waiter) {}
 
             @Override
             public long nextId(RequestOrigin origin) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.Mutation;
@@ -13,6 +14,8 @@ import dev.gramme.protocol.core.WriteId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +28,7 @@ class DeliveryQueueTest {
     private final MemoryOutbox disk = new MemoryOutbox();
     private final RecordingEffects out = new RecordingEffects();
     private final DeliveryQueue queue = new DeliveryQueue(disk, entry -> true, Knobs.USUAL);
+    private int seconds;
 
     @Test
     void settling_an_update_that_a_newer_one_has_replaced_violates_an_invariant() {
@@ -153,6 +157,32 @@ class DeliveryQueueTest {
         PendingUpdate found = queue.next();
         queue.settled(found, found.takeUnsent());
         assertThat(barrier.isPassed(/* isScanning= */ false)).isTrue();
+    }
+
+    /** The disk may hold any number of updates, and their drops would all pile up in the log's queue. */
+    @Test
+    void deliveries_pause_while_too_many_drops_wait_for_the_log() {
+        List<Key> entries = IntStream.rangeClosed(0, DeliveryQueue.MAX_UNWRITTEN_DROPS)
+                .mapToObj(i -> Key.of("index", "entry" + i))
+                .toList();
+        for (Key entry : entries) {
+            disk.apply(List.of(new Mutation.SetPendingUpdate(0, entry, NEW.toVersionSet())));
+            queue.found(0, entry, null);
+            if (queue.tryBeginRound(nextSecond())) {
+                PendingUpdate update = queue.next();
+                queue.settled(update, update.takeUnsent());
+                queue.dropDelivered(out);
+            }
+        }
+        assertThat(out.written.size()).isEqualTo(DeliveryQueue.MAX_UNWRITTEN_DROPS);
+
+        out.endWrites(null);
+
+        assertThat(queue.tryBeginRound(nextSecond())).isTrue();
+    }
+
+    private EventContext nextSecond() {
+        return new EventContext(null, new Now(TimeUnit.SECONDS.toNanos(++seconds), 0), out);
     }
 
     private void add(EntryState state) {

@@ -108,8 +108,8 @@ class IncompletePartitionsFileTest {
     }
 
     /**
-     * Readers, and the comparison with other owners, also see writes that the log has refused or not fsynced. A crash
-     * takes them away.
+     * Readers, and the comparison with other owners, also see writes that the log has not fsynced. A crash takes them
+     * away.
      */
     @Test
     void a_rebuilt_partition_stays_complete_only_after_a_checkpoint() {
