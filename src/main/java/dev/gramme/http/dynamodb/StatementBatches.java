@@ -84,10 +84,10 @@ class StatementBatches implements Operations {
         if (!StatementParameters.areReads(parsed) && Set.copyOf(written).size() < written.size()) {
             throw Refusal.invalid("Provided list of item keys contains duplicates");
         }
-        return Uni.join()
-                .all(responses)
-                .usingConcurrencyOf(AT_ONCE)
-                .andFailFast()
+        // A miss that is not confirmed refuses the whole batch, whose retry would repeat the other statements.
+        return tables.afterConfirmingMisses(
+                        call,
+                        Uni.join().all(responses).usingConcurrencyOf(AT_ONCE).andFailFast())
                 .map(StatementBatches::answer);
     }
 

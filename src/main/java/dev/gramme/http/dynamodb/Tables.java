@@ -108,9 +108,14 @@ class Tables {
             Uni<T> asItWas = failure == null
                     ? Uni.createFrom().item(result)
                     : Uni.createFrom().failure(failure);
-            List<String> missing = call.tables().missing();
-            return missing.isEmpty() ? asItWas : confirmMissing(missing).chain(() -> asItWas);
+            return afterConfirmingMisses(call, asItWas);
         });
+    }
+
+    /** Subscribes to {@code next} once a majority has confirmed the call's misses so far. */
+    <T> Uni<T> afterConfirmingMisses(Call call, Uni<T> next) {
+        List<String> missing = call.tables().takeMissing();
+        return missing.isEmpty() ? next : confirmMissing(missing).chain(() -> next);
     }
 
     /** This node may have been away when a table was created. SDKs retry both refusals, unlike "not found". */

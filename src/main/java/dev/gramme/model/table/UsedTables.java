@@ -36,9 +36,11 @@ public final class UsedTables {
         return null;
     }
 
-    /** Returns the names that were not found. The node may only have missed the creation of such a table. */
-    public List<String> missing() {
-        return missing;
+    /** Returns and forgets the names that were not found. The node may only have missed the creation of a table. */
+    public List<String> takeMissing() {
+        List<String> names = List.copyOf(missing);
+        missing.clear();
+        return names;
     }
 
     /** @throws Refusal of a kind that SDKs retry, if a table that was found has been deleted */

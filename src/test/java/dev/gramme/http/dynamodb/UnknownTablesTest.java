@@ -40,4 +40,19 @@ class UnknownTablesTest {
         dynamo.isInMinority = false;
         dynamo.send("GetItem", GET).isRefused("ResourceNotFoundException", "not found");
     }
+
+    @Test
+    void a_batch_that_is_refused_for_an_unknown_table_writes_to_no_other() {
+        dynamo.create(table("shop", "id:S"));
+        dynamo.put("shop", "{id:{S:'ann'}, visits:{N:'0'}}");
+        String visit = "{Statement:'UPDATE %s SET visits = visits + 1 WHERE id = ?', Parameters:[{S:'ann'}]}";
+        String batch = "{Statements:[" + visit.formatted("shop") + "," + visit.formatted("other") + "]}";
+
+        dynamo.isInMinority = true;
+        dynamo.send("BatchExecuteStatement", batch).fails(503, "ServiceUnavailable", "may be outdated");
+        dynamo.isInMinority = false;
+        dynamo.send("BatchExecuteStatement", batch).isOk();
+
+        dynamo.send("GetItem", GET).is("{Item:{id:{S:'ann'}, visits:{N:'1'}}}");
+    }
 }
