@@ -86,7 +86,7 @@ function pageOf(query, signal) {
     every: async (millis, task) => {
       while (!signal.aborted) {
         try {
-          if (!isAsking) await task();
+          await (isAsking ? page.pause(RETRY_MILLIS) : task());
           note('view');
         } catch (error) {
           if (!signal.aborted) failed(error, 'view');

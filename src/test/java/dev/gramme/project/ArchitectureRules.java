@@ -82,7 +82,7 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("index", "outbox"));
         rules.add(stateMachineUses("paging", "index"));
         rules.add(stateMachineUses("query", "paging", "index", "table"));
-        rules.add(stateMachineUses("changes", "outbox"));
+        rules.add(stateMachineUses("changes", "outbox", "catalogue", "hints", "antientropy"));
         rules.add(stateMachineUses("watch", "changes"));
         rules.add(stateMachineUses(
                 "erasure",

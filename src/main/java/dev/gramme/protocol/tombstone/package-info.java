@@ -124,8 +124,8 @@
  * <p>From hearing of a missed purge until it has settled it, a node coordinates no write outside strong buckets.
  *
  * <p>An owner may also lose a partition's file after a promise, and miss the purge. It then has neither the tombstones
- * nor their fence. So it merges nothing below its promise while it rebuilds the partition, and takes over the purged
- * fence of the owners that it rebuilds from.
+ * nor their fence. So while it rebuilds the partition, it refuses writes and hints from below its promise, and takes
+ * over the purged fence of the owners that it rebuilds from.
  *
  * <p>A crash can bring dropped hints back. So a node promises nothing for a partition until every drop of a hint is on
  * its disk.

@@ -132,7 +132,7 @@ class TableCommandsTest {
                 .map(JsonNode::toString)
                 .containsExactly(item(2), item(3), item(4));
         run("put guarded AP8= --sort 5 --table text", 4);
-        assertThat(run("delete guarded --all -y --table", 0).err()).contains("3 keys of table guarded");
+        assertThat(run("delete guarded --all -y --table", 0).err()).contains("3 keys or records of table guarded");
         assertThat(call("Scan", "guarded", "{}").path("Items")).isEmpty();
     }
 
