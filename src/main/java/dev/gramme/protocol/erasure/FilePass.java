@@ -1,5 +1,6 @@
 package dev.gramme.protocol.erasure;
 
+import dev.gramme.protocol.core.Backoff;
 import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -9,9 +10,13 @@ public final class FilePass {
     /** The most rewrites that are requested at once. */
     private static final int WINDOW = 16;
 
+    private static final int FIRST_RETRY_MILLIS = 100;
+    private static final int MAX_RETRY_MILLIS = 60_000;
+
     private final ErasableFiles files;
     private final int partitions;
     private final BitSet left = new BitSet();
+    private final Backoff retry = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
     private @Nullable ErasureTask task;
     private long beganNanos;
 
@@ -23,9 +28,15 @@ public final class FilePass {
     /** Does what can be done now, and returns how many partitions are left. May block. */
     public int advance(ErasureTask wanted, long nowNanos) {
         if (!wanted.equals(task)) {
-            if (!files.begin()) {
+            if (!retry.isDue(nowNanos)) {
                 return partitions;
             }
+            // Each attempt checkpoints all files, and a full disk or an unavailable file may fail it for days.
+            if (!files.begin()) {
+                retry.failed(nowNanos);
+                return partitions;
+            }
+            retry.reset();
             task = wanted;
             beganNanos = nowNanos;
             left.set(0, partitions);
