@@ -69,7 +69,7 @@ public record ErasureStatus(
             @Schema(description = "Empty if it ends by itself.")
             String remedy,
 
-            @Schema(description = "Whether no round can run meanwhile.")
+            @Schema(description = "Whether rounds wait meanwhile.")
             boolean blocking,
 
             @Schema(description = "The bucket with the oldest such data. Absent if the caller may not see all buckets.")

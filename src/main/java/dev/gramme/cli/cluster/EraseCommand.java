@@ -51,7 +51,7 @@ public final class EraseCommand extends ClientCommand {
         }
         line.clear();
         boolean isDone = isDone(status, requested);
-        output.print(status, text(status, any -> true) + (isDone ? "" : "the round begins as soon as it can\n"));
+        output.print(status, text(status, any -> true) + (isDone ? "" : "the round runs as soon as it can\n"));
         return isDone && status.holds().stream().allMatch(hold -> hold.remedy().isEmpty())
                 ? ExitStatus.OK
                 : ExitStatus.PROBLEM_FOUND;

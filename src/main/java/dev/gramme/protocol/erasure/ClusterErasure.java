@@ -43,7 +43,15 @@ public record ClusterErasure(Watermark watermark, ErasureReport.@Nullable Round 
             holds.addAll(report.obstacles());
             holds.addAll(report.watermark().roundMillis() == least.roundMillis() ? report.remains() : List.of());
         }
-        return new ClusterErasure(least, slowest(reports, least), Hold.combine(holds.stream()));
+        ErasureReport.Round round = slowest(reports, least);
+        if (round != null) {
+            // A round may begin, but it stalls once there is a hint for such a member, or a rewrite does not fit.
+            view.liveness().entrySet().stream()
+                    .filter(member -> !member.getValue().writable())
+                    .forEach(member -> holds.add(
+                            Hold.of(Hold.Cause.NODE_FULL, member.getKey().name())));
+        }
+        return new ClusterErasure(least, round, Hold.combine(holds.stream()));
     }
 
     /**

@@ -18,6 +18,7 @@ public record Hold(Cause cause, String where, long sinceMillis, long untilMillis
     public enum Cause {
         NODE_SILENT,
         NODE_EVICTED,
+        NODE_FULL,
         PREVIOUS_RELEASE,
         RING_CHANGE,
         REBUILD,
@@ -32,7 +33,7 @@ public record Hold(Cause cause, String where, long sinceMillis, long untilMillis
         BULK_DELETES,
         DROPPED_DATA;
 
-        /** Whether no round can run meanwhile. */
+        /** Whether rounds wait meanwhile. */
         public boolean blocksRounds() {
             return compareTo(QUARANTINE) < 0;
         }
@@ -54,6 +55,8 @@ public record Hold(Cause cause, String where, long sinceMillis, long untilMillis
 
     private Hold with(Hold other) {
         Hold older = other.sinceMillis < sinceMillis ? other : this;
-        return new Hold(cause, older.where, older.sinceMillis, Math.max(untilMillis, other.untilMillis));
+        // If the oldest remains don't go by themselves, waiting for the others will not move the watermark.
+        long millis = older.untilMillis == 0 ? 0 : Math.max(untilMillis, other.untilMillis);
+        return new Hold(cause, older.where, older.sinceMillis, millis);
     }
 }

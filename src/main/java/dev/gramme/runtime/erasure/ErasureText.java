@@ -92,6 +92,7 @@ record ErasureText(ErasureSchedule schedule, long wallMillis) {
         return switch (hold.cause()) {
             case NODE_SILENT -> hold.where() + " does not answer";
             case NODE_EVICTED -> hold.where() + " is evicted, and keeps its files";
+            case NODE_FULL -> hold.where() + " takes no writes";
             case PREVIOUS_RELEASE -> "the cluster version is still 0.9";
             case RING_CHANGE -> "the ring is changing";
             case REBUILD -> hold.where() + " is rebuilding partitions";
@@ -110,7 +111,11 @@ record ErasureText(ErasureSchedule schedule, long wallMillis) {
 
     private static String remedy(Hold hold) {
         return switch (hold.cause()) {
-            case NODE_SILENT, NODE_EVICTED -> "Bring " + hold.where() + " back, or remove it and wipe its disk.";
+            case NODE_SILENT, NODE_EVICTED ->
+                "Bring " + hold.where()
+                        + " back, or remove it and wipe its disk. A removed node counts until it has been"
+                        + " down for an hour.";
+            case NODE_FULL -> "Give its disk more room, for its hints and for the rewrites of its files.";
             case PREVIOUS_RELEASE -> "Upgrade all members; `gramme cluster raise-version` skips the wait that follows.";
             case UNCONFIRMED_TIME -> "Check its clock, and that it reaches a majority.";
             case QUARANTINE -> "Restore what you need from those files, and delete them.";

@@ -86,6 +86,33 @@ class ErasureRoundsTest {
     }
 
     @Test
+    void a_full_member_whose_hints_stall_a_round_is_named() {
+        NodeId full = cluster.planes.owners(KEY).getLast();
+        cluster.planes.fillUpToReserve(full);
+        cluster.planes.put(cluster.planes.owners(KEY).getFirst(), KEY, CausalContext.EMPTY, "value");
+        assertThat(causes()).isEmpty();
+
+        cluster.request();
+        cluster.pass(3_000);
+
+        assertEquals(0, watermark());
+        assertThat(cluster.status(cluster.node(1)).holds())
+                .containsExactly(new Hold(Hold.Cause.NODE_FULL, full.name(), 0, 0));
+    }
+
+    @Test
+    void no_round_begins_while_any_node_lacks_a_confirmed_time() {
+        cluster.planes.unconfirmedTime = cluster.node(3)::equals;
+        cluster.pass(100);
+        cluster.request();
+        cluster.pass(1_000);
+
+        assertThat(causes()).containsExactly(Hold.Cause.UNCONFIRMED_TIME);
+        assertThat(cluster.rounds.values()).allMatch(rounds -> rounds.task() == null);
+        assertEquals(0, watermark());
+    }
+
+    @Test
     void no_round_runs_before_the_cluster_version_has_risen() {
         cluster.planes.setVersion(ClusterVersion.V0_9);
         cluster.request();
