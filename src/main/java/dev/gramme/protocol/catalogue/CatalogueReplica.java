@@ -109,6 +109,22 @@ public final class CatalogueReplica {
         return changed;
     }
 
+    /** Removes the buckets that were ever dropped, and returns them. */
+    public List<BucketProperties> forgetDropped() {
+        List<BucketProperties> dropped = catalogue.list(Catalogue.Kind.ONCE_DROPPED);
+        dropped.forEach(this::remove);
+        return dropped;
+    }
+
+    private void remove(BucketProperties bucket) {
+        count(-1, bucket, segmentOf(bucket));
+        catalogue = catalogue.without(bucket.bucket());
+    }
+
+    private static int segmentOf(BucketProperties bucket) {
+        return Math.floorMod(Catalogue.hashOf(bucket.bucket()), SEGMENTS);
+    }
+
     /** A change gets a time after its bucket's. It could not override the highest time, or a property's later one. */
     private static boolean hasValidTimes(BucketProperties bucket) {
         return bucket.time() > 0
@@ -122,7 +138,7 @@ public final class CatalogueReplica {
      * is the newly added one itself, so that nothing has changed.
      */
     private boolean replace(@Nullable BucketProperties present, BucketProperties next) {
-        int segment = Math.floorMod(Catalogue.hashOf(next.bucket()), SEGMENTS);
+        int segment = segmentOf(next);
         List<BucketProperties> neighbours = segments.get(segment);
         if (present != null) {
             count(-1, present, segment);
@@ -135,8 +151,7 @@ public final class CatalogueReplica {
                     .filter(BucketProperties::isRetired)
                     .max(LATEST_FIRST)
                     .orElseThrow();
-            count(-1, oldest, segment);
-            catalogue = catalogue.without(oldest.bucket());
+            remove(oldest);
         }
         return present != null || catalogue.containsKey(next.bucket());
     }

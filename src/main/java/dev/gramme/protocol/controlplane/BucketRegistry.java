@@ -140,6 +140,17 @@ final class BucketRegistry {
         }
     }
 
+    /**
+     * This node has given up its ring to enter another cluster. Its drops would replace that cluster's buckets of the
+     * same names, and remove their data, so it forgets these buckets.
+     */
+    void forgetDrops(List<ControlEffect> effects) {
+        List<BucketProperties> forgotten = table.forgetDropped();
+        if (!forgotten.isEmpty()) {
+            effects.add(new ControlEffect.PublishBuckets(acknowledgements.nextVersion(), table.catalogue(), forgotten));
+        }
+    }
+
     /** Takes the drops to their next phases ({@link DropPhases#advance}). Returns whether any was in progress. */
     boolean advanceDrops(
             NodeId self, Topology topology, KeyAgreement.Pings pings, long nowNanos, List<ControlEffect> effects) {

@@ -36,7 +36,7 @@ public sealed interface ControlEffect extends Effect {
      * Store the bucket properties for the next start, and give them to every plane of this node. {@link
      * ControlEvent.BucketsSaved} answers.
      *
-     * @param changed the buckets that are not stored in this form yet
+     * @param changed the buckets that are not stored in this form yet, or that {@code buckets} no longer has
      */
     record PublishBuckets(long version, Catalogue buckets, List<BucketProperties> changed) implements ControlEffect {}
 

@@ -275,6 +275,7 @@ final class ControlMessageHandler implements MembershipEffects {
         if (step == MemberAdmission.Step.YIELD) {
             ring.giveUpRing();
             tables.forgetOwnKeyChanges();
+            buckets.forgetDrops(effects);
         }
         if (step != MemberAdmission.Step.MERGE && step != MemberAdmission.Step.IGNORE) {
             int replies = step == MemberAdmission.Step.ANSWER_LAST ? 0 : SYNC_REPLIES;

@@ -152,6 +152,9 @@ final class MetadataSync {
         }
         // The join is checked again, because answered() ends it if the sender has a ring.
         if (theirs != null && !clusterJoin.isInProgress()) {
+            if (joins) {
+                buckets.forgetDrops(effects);
+            }
             mergeRing(from, sync, theirs, now);
             if (joins || ring.hasLostItsRing()) {
                 forgetOwnKeyChanges();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>One file has all buckets, and three smaller ones have those that changed since. A change rewrites the smallest
  * file, and a file that is full passes its buckets on to the next, as in a log-structured merge tree. So a change
  * writes a few dozen buckets on average, however many there are. Loading merges the entries of each bucket from all
- * files, so an outdated entry in any of them does no harm.
+ * files, so an outdated entry in any of them does no harm. Only forgetting a dropped bucket rewrites them all.
  */
 public final class PersistedBuckets {
     /** The most buckets in each file of changes. */
@@ -37,6 +37,12 @@ public final class PersistedBuckets {
     private final Set<String> unsaved = new HashSet<>();
     private Catalogue latest = Catalogue.EMPTY;
     private volatile boolean isBehind;
+
+    /** Whether a dropped bucket was forgotten since the last {@link #save} began. */
+    private boolean hasForgotten;
+
+    /** Whether any file may still have such a bucket. */
+    private boolean needsRewrite;
 
     public PersistedBuckets(NodeStorage storage) {
         this.storage = storage;
@@ -64,6 +70,7 @@ public final class PersistedBuckets {
     public synchronized void changed(Catalogue all, List<BucketProperties> changed) {
         latest = all;
         changed.forEach(bucket -> unsaved.add(bucket.bucket()));
+        hasForgotten |= changed.stream().anyMatch(bucket -> bucket.drop() != null && !all.containsKey(bucket.bucket()));
     }
 
     /** Whether the last {@link #save} has failed, so that a restart would undo changes. Any thread may call this. */
@@ -86,9 +93,12 @@ public final class PersistedBuckets {
             all = latest;
             levels.getFirst().addAll(unsaved);
             unsaved.clear();
+            needsRewrite |= hasForgotten;
+            hasForgotten = false;
         }
         try {
-            int bytes = write(all);
+            int bytes = needsRewrite ? rewrite(all) : write(all);
+            needsRewrite = false;
             isBehind = false;
             return bytes;
         } catch (UncheckedIOException e) {
@@ -114,6 +124,18 @@ public final class PersistedBuckets {
                 return blob.length;
             }
         }
+        return writeAll(all);
+    }
+
+    private int rewrite(Catalogue all) {
+        int bytes = writeAll(all);
+        for (int level = 0; level < levels.size(); level++) {
+            storage.saveBucketChanges(level, encode(List.of()));
+        }
+        return bytes;
+    }
+
+    private int writeAll(Catalogue all) {
         byte[] blob = encode(all.list(Catalogue.Kind.ANY));
         storage.saveBuckets(blob);
         levels.forEach(Set::clear);

@@ -3,6 +3,7 @@ package dev.gramme.runtime.persistence;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gramme.model.bucket.BucketDrop;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.storage.Fixture;
@@ -67,6 +68,20 @@ class PersistedBucketsTest {
                 restart();
             }
         }
+    }
+
+    @Test
+    void a_forgotten_drop_does_not_return_from_any_file() {
+        change(IntStream.range(0, 100));
+        BucketProperties dropped = BucketDrop.begin(all.get("b1"), ++time);
+        persisted.changed(all.with(dropped), List.of(dropped));
+        persisted.save();
+
+        all = all.without("b1");
+        persisted.changed(all, List.of(dropped));
+        persisted.save();
+
+        restart();
     }
 
     @Test
