@@ -1,6 +1,7 @@
 package dev.gramme.tools.backup;
 
 import dev.gramme.api.Bucket;
+import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.encoding.MalformedException;
@@ -19,11 +20,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Collects the buckets and tables for a manifest from all members, because any one of them may have been cut off. */
 final class BackedUpBuckets {
@@ -33,11 +36,19 @@ final class BackedUpBuckets {
     /** The latest answer of each member, including those that have gone since. */
     private final Map<String, BackupOverview> overviews = new LinkedHashMap<>();
 
+    /** By bucket, the last drop that was done before the copy began; null before the first answers. */
+    private @Nullable Map<String, String> dropsAtStart;
+
     /** Fetches the times of the properties only if the members disagree. */
-    void add(List<BackupSource> sources) {
+    void add(List<BackupSource> sources, Ring ring) {
         sources.forEach(source -> overviews.put(source.id(), source.overview()));
         if (!agree()) {
             sources.forEach(this::fetch);
+        }
+        if (dropsAtStart == null) {
+            dropsAtStart = latest(ring).stream()
+                    .filter(bucket -> bucket.dropped() != null && bucket.dropping() == null)
+                    .collect(Collectors.toMap(Bucket::bucket, Bucket::dropped));
         }
     }
 
@@ -69,8 +80,23 @@ final class BackedUpBuckets {
         throw new RestClient.RequestFailedException(ProblemText.describe(answer), false);
     }
 
-    /** A bucket that only members without a fetched catalogue know is kept, unless it is known to be deleted. */
     List<Bucket> list(Ring ring) {
+        return latest(ring).stream().map(this::withDropInProgress).toList();
+    }
+
+    /** If a drop has ended during the backup, the files that were copied before may hold the dropped values. */
+    private Bucket withDropInProgress(Bucket bucket) {
+        if (!(bucket.dropped() instanceof String dropped)
+                || dropped.equals(Objects.requireNonNull(dropsAtStart).get(bucket.bucket()))) {
+            return bucket;
+        }
+        Map<String, Object> fields = Json.fields(bucket);
+        fields.put("dropping", true);
+        return Json.fromFields(fields, Bucket.class);
+    }
+
+    /** A bucket that only members without a fetched catalogue know is kept, unless it is known to be deleted. */
+    private List<Bucket> latest(Ring ring) {
         if (agree()) {
             return overviews.values().iterator().next().buckets();
         }

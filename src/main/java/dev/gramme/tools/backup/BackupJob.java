@@ -340,7 +340,7 @@ public final class BackupJob {
         overview = found.overview();
         absences.putAll(found.absences());
         unreadOutsiders.addAll(found.unreadOutsiders());
-        buckets.add(found.sources());
+        buckets.add(found.sources(), found.choice().ring());
     }
 
     private BackupManifest content(ParallelBackup backup, Context context, boolean isConsistent, boolean isIncomplete) {
