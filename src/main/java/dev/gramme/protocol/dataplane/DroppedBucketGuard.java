@@ -1,5 +1,6 @@
 package dev.gramme.protocol.dataplane;
 
+import dev.gramme.model.bucket.BucketDrop;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
@@ -42,13 +43,15 @@ final class DroppedBucketGuard {
     private static boolean admitsInternal(
             NodeId self, DataEvent.Put put, Action.Repeatable action, ClusterState cluster, PlaneEffects out) {
         Key key = put.command().key();
-        if (cluster.bucket(key.bucket()).drop() == null || cluster.policy(key) == ConflictPolicy.STRONG) {
+        if (!(cluster.bucket(key.bucket()).drop() instanceof BucketDrop drop)
+                || cluster.policy(key) == ConflictPolicy.STRONG) {
             return true;
         }
-        // The lock went with its key. The transaction must still end, and write its keys in other buckets.
+        // The lock went with its key. The transaction must still end, and write its keys in other buckets. But
+        // while a crash could undo the drop, the lock may survive, and the transaction must keep its write.
         out.putDone(
                 put.request(),
-                action instanceof Action.Release
+                action instanceof Action.Release && drop.phase() != BucketDrop.Phase.ANNOUNCED
                         ? StrongKeyMachine.found(VersionSet.EMPTY, self, /* acks= */ 1)
                         : new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket " + key.bucket() + " was dropped"));
         return false;
