@@ -3,10 +3,11 @@ package dev.gramme.cli.bucket;
 import dev.gramme.api.Bucket;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
+import dev.gramme.tools.rest.RestClient;
 import dev.gramme.tools.rest.RestPaths;
 import dev.gramme.tools.rest.RingMembers;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,8 +24,6 @@ import picocli.CommandLine.Parameters;
             "5:the drop may or may not have begun"
         })
 public final class DropBucketCommand extends ClientCommand {
-    private static final Duration POLL = Duration.ofMillis(200);
-
     @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
     private String bucket = "";
 
@@ -49,14 +48,8 @@ public final class DropBucketCommand extends ClientCommand {
             return ExitStatus.NOT_COMPLETED;
         }
         String path = RestPaths.bucketPath(bucket);
-        Bucket properties = restClient.delete(path, Bucket.class);
-        long polls = RingMembers.find(restClient).absent().isEmpty()
-                ? Duration.ofSeconds(waitSeconds).dividedBy(POLL)
-                : 0;
-        for (; polls > 0 && properties.dropping() != null; polls--) {
-            Thread.sleep(POLL);
-            properties = restClient.poll(path, Bucket.class);
-        }
+        Bucket begun = restClient.delete(path, Bucket.class);
+        Bucket properties = isAnyMemberDown() ? begun : awaitFreeName(path, begun);
         output.print(
                 properties,
                 properties.dropping() == null
@@ -65,5 +58,29 @@ public final class DropBucketCommand extends ClientCommand {
                                 + " which needs all of them up and no ring change in progress. Until then, 'gramme"
                                 + " bucket get " + bucket + "' shows dropping=true\n");
         return ExitStatus.OK;
+    }
+
+    private boolean isAnyMemberDown() {
+        try {
+            return RingMembers.listedBy(restClient).stream()
+                    .anyMatch(member -> member.inRing() && "down".equals(member.liveness()));
+        } catch (RestClient.RequestFailedException unknown) {
+            // An access key for this bucket alone may not see the members.
+            return false;
+        }
+    }
+
+    /** Returns the last properties that it has seen. The drop goes on whatever happens here, so this never fails. */
+    private Bucket awaitFreeName(String path, Bucket begun) throws InterruptedException {
+        long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
+        Bucket properties = begun;
+        try {
+            while (properties.dropping() != null && System.nanoTime() - deadlineNanos < 0) {
+                properties = restClient.poll(path, Bucket.class);
+            }
+        } catch (RestClient.RequestFailedException e) {
+            System.err.println("gramme: warning: can't wait for the name: " + e.getMessage());
+        }
+        return properties;
     }
 }
