@@ -89,6 +89,11 @@ final class LocalBuckets implements Buckets {
 
     @Override
     public Uni<BucketProperties> drop(String bucket) {
+        if (settings.collectAfterMillis() == 0) {
+            return Uni.createFrom()
+                    .failure(new IllegalArgumentException("a drop ends with a purge, which --collect-after 0 rules out."
+                            + " Change that setting, or delete the keys with gramme delete " + bucket + " --all"));
+        }
         return change(request -> new ControlEvent.DropBucket(request, bucket));
     }
 

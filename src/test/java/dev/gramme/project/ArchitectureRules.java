@@ -94,6 +94,7 @@ final class ArchitectureRules {
                 "changes",
                 "transaction",
                 "deletion",
+                "drop",
                 "tombstone"));
         rules.add(usesOnly("protocol.migration", List.of("model")));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));

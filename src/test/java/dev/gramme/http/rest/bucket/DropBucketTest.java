@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,20 @@ class DropBucketTest {
             assertThat(send("GET", "/v1/kv/b/ann", "").statusCode()).isEqualTo(404);
             assertThat(send("GET", "/v1/kv/b/ann/1", "").statusCode()).isEqualTo(404);
             assertThat(send("PUT", "/v1/kv/b/ann", "{}").statusCode()).isLessThan(300);
+        }
+    }
+
+    @Test
+    void a_drop_that_could_never_end_is_refused() throws Exception {
+        try (RestServer server = new RestServer(directory, Map.of("collect-after", "0"));
+                client) {
+            url = server.url();
+
+            HttpResponse<String> refusal = send("DELETE", "/v1/buckets/b", "");
+
+            assertThat(refusal.statusCode()).isEqualTo(409);
+            assertThat(refusal.body()).contains("--collect-after 0");
+            assertThat(send("PUT", "/v1/kv/b/ann", "{}").statusCode()).isEqualTo(204);
         }
     }
 }
