@@ -262,7 +262,9 @@ final class PlaneComponents {
                         store,
                         hints,
                         outboxStore,
-                        () -> !indexes.isChecking(),
+                        (partition, entry, time) -> !indexes.isUndelivered(partition, entry, time),
+                        (partition, event) -> !indexCheckTrigger.isAboutToRequest(event.cluster())
+                                && indexes.isChecked(partition, event.cluster()),
                         exchanges.initiator()::catchUpWith,
                         (then, command, event) -> reads.load(
                                 List.of(command.key()),

@@ -16,10 +16,18 @@ public enum ErasureStep {
     DELIVER_FORGOTTEN,
     /** Reads the partitions again that had something to forget. */
     AUDIT,
+    /** Reads the pages of streams again. An old change may have left its key for a head that was read before. */
+    AUDIT_HEADS,
+    /** Reads them once more. A page may have left its head for a copy that was read before. */
+    AUDIT_PAGES,
     /** Erases the log, the hint file and the partition files. */
     FILES,
     /** Shows that no node has received a file from another that had yet to erase it. */
     CONFIRM;
+
+    boolean readsOnlyPages() {
+        return this == AUDIT_HEADS || this == AUDIT_PAGES;
+    }
 
     public boolean isInDataLoops() {
         return compareTo(FILES) < 0;

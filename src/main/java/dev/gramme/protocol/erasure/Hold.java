@@ -26,6 +26,7 @@ public record Hold(Cause cause, String where, long sinceMillis, long untilMillis
         QUARANTINE,
         TOMBSTONES,
         EXPIRED_SIBLINGS,
+        HIDDEN_SIBLINGS,
         REMOVED_FIELDS,
         RETRY_RESULTS,
         STREAM_EVENTS,

@@ -104,6 +104,7 @@ public record KeyRemains(ClusterState cluster, long beganMillis, long purgeAgeMi
             found.add(Hold.Cause.DROPPED_DATA, /* sinceMillis= */ 0, /* untilMillis= */ 0);
         }
         inSiblings(state, found);
+        inHiddenSiblings(state, found);
         RemovedFields.timesIn(state, cluster.policy(found.key))
                 .forEach(millis -> found.add(
                         Hold.Cause.REMOVED_FIELDS,
@@ -165,6 +166,29 @@ public record KeyRemains(ClusterState cluster, long beganMillis, long purgeAgeMi
         }
     }
 
+    /**
+     * The bucket was switched to a policy that shows one sibling, at some time after the others were written. A strong
+     * key's first proposal moves them to lost-and-found. Under last-write-wins only a write does: if this node had missed a switch back,
+     * it would drop siblings that readers see.
+     */
+    private void inHiddenSiblings(VersionSet state, Found found) {
+        ConflictPolicy policy = cluster.policy(found.key);
+        boolean isStrong = policy == ConflictPolicy.STRONG;
+        if (state.siblings().size() < 2 || !(isStrong || policy == ConflictPolicy.LAST_WRITE_WINS)) {
+            return;
+        }
+        Version shown = isStrong
+                ? StrongKeyMachine.versionOf(state)
+                : state.applyPolicy(policy).siblings().getFirst();
+        for (Version value : state.values()) {
+            if (!value.dot().equals(shown.dot())
+                    && !value.content().equals(shown.content())
+                    && !value.content().isStub()) {
+                found.add(Hold.Cause.HIDDEN_SIBLINGS, millisOf(value), isStrong ? millisOf(value) + retryMillis() : 0);
+            }
+        }
+    }
+
     private static long endMillis(Version sibling, VersionSet state) {
         if (sibling.dot().equals(Register.NEVER_WRITTEN)) {
             return Math.max(
@@ -214,7 +238,7 @@ public record KeyRemains(ClusterState cluster, long beganMillis, long purgeAgeMi
     /** Returns the request by which one owner has all of them forget the other remains; null if none is due. */
     public @Nullable PutCommand command(Key key, VersionSet state) {
         if (key.bucket().equals(BackgroundDelete.JOBS_BUCKET)) {
-            return new StoredDeletes(key, state).withoutDone(forgetsBeforeMillis());
+            return new StoredDeletes(key, state).withoutOver(forgetsBeforeMillis());
         }
         if (key.bucket().equals(ChangeStream.PAGES)) {
             return state.latestValue() instanceof Version page

@@ -2,6 +2,7 @@ package dev.gramme.protocol.erasure;
 
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.Backoff;
@@ -21,8 +22,8 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Takes one data loop's partitions through the steps of a round that concern their states. Not thread-safe. */
@@ -31,6 +32,12 @@ public final class LoopErasure {
     @FunctionalInterface
     public interface Comparisons {
         boolean catchUpWith(NodeId peer, int partition, long sinceNanos);
+    }
+
+    /** Whether an entry that is still in the outbox needs its update of this hybrid logical time no longer. */
+    @FunctionalInterface
+    public interface Deliveries {
+        boolean isPast(int partition, Key entry, long time);
     }
 
     /** Writes a key through its coordinator. */
@@ -45,7 +52,8 @@ public final class LoopErasure {
             ReplicaStore store,
             Hints hints,
             OutboxStore outbox,
-            BooleanSupplier areIndexesSettled,
+            Deliveries deliveries,
+            BiPredicate<Integer, EventContext> areIndexesChecked,
             Comparisons comparisons,
             Writer writer,
             BackgroundBudget budget,
@@ -130,7 +138,7 @@ public final class LoopErasure {
         switch (task.step()) {
             case DELIVER, DELIVER_REPAIRED, DELIVER_FORGOTTEN -> poll(this::isDelivered, Integer.MAX_VALUE, event);
             case COMPARE, COMPARE_FORGOTTEN -> poll(this::isCompared, MAX_COMPARED, event);
-            case FORGET, AUDIT -> scan(task, event);
+            case FORGET, AUDIT, AUDIT_HEADS, AUDIT_PAGES -> scan(task, event);
             case FILES, CONFIRM -> left.clear();
         }
     }
@@ -156,11 +164,11 @@ public final class LoopErasure {
 
     /** A former owner hands its replica off and drops it. An index check may be about to remove a stale entry. */
     private boolean isDelivered(int partition, EventContext event) {
-        return outboxes.computeIfAbsent(partition, first -> new OutboxWait(parts.outbox, partition))
+        return outboxes.computeIfAbsent(partition, first -> new OutboxWait(parts.outbox, parts.deliveries, partition))
                         .isOver()
                 && !parts.hints.hasAny(partition)
                 && (event.cluster().owns(parts.self, partition) || !parts.store.holds(partition))
-                && parts.areIndexesSettled.getAsBoolean();
+                && parts.areIndexesChecked.test(partition, event);
     }
 
     private boolean isCompared(int partition, EventContext event) {
@@ -184,7 +192,9 @@ public final class LoopErasure {
             scan.advance(event);
             if (scan.isOver()) {
                 scans.remove(scan);
-                remains.put(scan.partition, scan.remains());
+                List<Hold> earlier =
+                        current.step().readsOnlyPages() ? remains.getOrDefault(scan.partition, List.of()) : List.of();
+                remains.put(scan.partition, Hold.combine(Stream.concat(earlier.stream(), scan.remains().stream())));
                 if (scan.hadWork()) {
                     toAudit.add(scan.partition);
                 }

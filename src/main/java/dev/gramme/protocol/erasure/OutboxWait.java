@@ -7,37 +7,39 @@ import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.outbox.OutboxStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Waits for the updates that a partition's outbox has now. The outbox of a busy partition is never empty, so each entry
- * only has to be gone, or replaced by a newer update. Not thread-safe.
+ * only has to be gone, or to have a newer update and be past the awaited one. Not thread-safe.
  */
 final class OutboxWait {
     private static final int PAGE_ENTRIES = 64;
 
-    private record Waiting(Key entry, long digest) {}
+    private record Waiting(Key entry, long digest, long time) {}
 
     private final OutboxStore outbox;
+    private final LoopErasure.Deliveries deliveries;
     private final int partition;
     private final List<Waiting> page = new ArrayList<>();
     private @Nullable Key last;
     private boolean isAtEnd;
 
-    OutboxWait(OutboxStore outbox, int partition) {
+    OutboxWait(OutboxStore outbox, LoopErasure.Deliveries deliveries, int partition) {
+        this.deliveries = deliveries;
         this.outbox = outbox;
         this.partition = partition;
     }
 
     boolean isOver() {
         try {
-            page.removeIf(waiting -> digestOf(waiting.entry) != waiting.digest);
+            page.removeIf(this::isDelivered);
             if (page.isEmpty() && !isAtEnd) {
                 List<Key> entries = outbox.hasAny(partition) ? outbox.list(partition, last, PAGE_ENTRIES) : List.of();
                 page.addAll(entries.stream()
-                        .map(entry -> new Waiting(entry, digestOf(entry)))
+                        .flatMap(entry -> Stream.ofNullable(stored(entry)))
                         .toList());
-                page.removeIf(waiting -> waiting.digest == 0);
                 isAtEnd = entries.size() < PAGE_ENTRIES;
                 last = isAtEnd ? null : entries.getLast();
             }
@@ -47,7 +49,15 @@ final class OutboxWait {
         }
     }
 
-    private long digestOf(Key entry) {
-        return outbox.read(partition, entry) instanceof VersionSet state ? StateDigest.of(state) : 0;
+    private boolean isDelivered(Waiting awaited) {
+        Waiting now = stored(awaited.entry);
+        return now == null
+                || (now.digest != awaited.digest && deliveries.isPast(partition, awaited.entry, awaited.time));
+    }
+
+    private @Nullable Waiting stored(Key entry) {
+        return outbox.read(partition, entry) instanceof VersionSet state
+                ? new Waiting(entry, StateDigest.of(state), state.latestTime())
+                : null;
     }
 }

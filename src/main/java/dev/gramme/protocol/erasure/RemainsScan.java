@@ -1,7 +1,11 @@
 package dev.gramme.protocol.erasure;
 
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
@@ -19,15 +23,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all states of one partition, notes their {@linkplain KeyRemains remains}, and in the step {@link
+ * Reads all states of one partition, or its pages of streams, notes their {@linkplain KeyRemains remains}, and in the step {@link
  * ErasureStep#FORGET} gets rid of those that it can. Whether that has worked is left to the audit. Not thread-safe.
  */
 final class RemainsScan {
     private static final int PAGE_BYTES = 1 << 20;
+    private static final int STREAM_PAGES = 8;
     private static final int MAX_COMMANDS = 16;
     private static final int RETRY_MILLIS = 1_000;
 
@@ -97,8 +103,11 @@ final class RemainsScan {
         Key after = last;
         boolean readsRecords = isAtRecords;
         int maxBytes = parts.budget().sliceBytes(PAGE_BYTES);
+        Supplier<Found> read = task.step().readsOnlyPages()
+                ? () -> readStreamPages(search, after)
+                : () -> read(search, readsRecords, after, maxBytes);
         try {
-            if (page.poll(partition, () -> read(search, readsRecords, after, maxBytes), event) instanceof Found found) {
+            if (page.poll(partition, read, event) instanceof Found found) {
                 isReading = false;
                 parts.budget().used(found.bytes, event.nanos());
                 take(found, search, event);
@@ -115,11 +124,29 @@ final class RemainsScan {
                 ? parts.store()
                         .scanRecords(partition, search.cluster().view().ring().partitions(), after, maxBytes)
                 : parts.store().scanPlain(partition, after, maxBytes);
+        Key end = read.complete() ? null : read.entries().getLast().key();
+        return search(search, read.entries(), readsRecords, end);
+    }
+
+    /** Runs on another thread. A page that has just moved has not expired, so a listing shows it. */
+    private Found readStreamPages(KeyRemains search, @Nullable Key after) {
+        KeyRange all = KeyRange.all(ChangeStream.PAGES);
+        KeyRange left = after == null ? all : all.behind(after.fullName());
+        KeyPage listed = parts.store().list(partition, left, STREAM_PAGES, /* withStates= */ false, task.beganMillis());
+        List<ReplicaStore.Entry> entries = listed.keys().stream()
+                .map(each -> new Key(ChangeStream.PAGES, each.name().key()))
+                .map(key -> new ReplicaStore.Entry(key, parts.store().readUncached(partition, key)))
+                .toList();
+        Key end = listed.last() instanceof FullName name ? new Key(ChangeStream.PAGES, name.key()) : null;
+        return search(search, entries, /* readsRecords= */ false, end);
+    }
+
+    private Found search(KeyRemains search, List<ReplicaStore.Entry> entries, boolean readsRecords, @Nullable Key end) {
         List<Hold> holds = new ArrayList<>();
         List<Key> toForget = new ArrayList<>();
         List<PutCommand> due = new ArrayList<>();
         long bytes = 0;
-        for (ReplicaStore.Entry entry : read.entries()) {
+        for (ReplicaStore.Entry entry : entries) {
             bytes += entry.key().sizeBytes() + StateCodec.sizeHint(entry.state());
             if (entry.key().isRecord() != readsRecords) {
                 continue;
@@ -140,12 +167,7 @@ final class RemainsScan {
                         Hold.Cause.REMOVED_FIELDS, entry.key().bucket(), /* sinceMillis= */ 0, /* untilMillis= */ 0));
             }
         }
-        return new Found(
-                Hold.combine(holds.stream()),
-                toForget,
-                due,
-                read.complete() ? null : read.entries().getLast().key(),
-                bytes);
+        return new Found(Hold.combine(holds.stream()), toForget, due, end, bytes);
     }
 
     private void take(Found found, KeyRemains search, EventContext event) {
@@ -156,7 +178,7 @@ final class RemainsScan {
         hadWork |= !found.toForget.isEmpty() || !found.commands.isEmpty();
         remains = Hold.combine(Stream.concat(remains.stream(), found.remains.stream()));
         last = found.last;
-        isAtEnd = last == null && isAtRecords;
+        isAtEnd = last == null && (isAtRecords || task.step().readsOnlyPages());
         isAtRecords |= last == null;
     }
 

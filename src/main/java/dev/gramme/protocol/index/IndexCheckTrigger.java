@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.outbox.OutboxStore;
@@ -74,6 +75,13 @@ public final class IndexCheckTrigger {
     public void topologyChanged(Topology next) {
         isDue |= watchesRing && topology.target() != null && next.target() == null;
         topology = next;
+    }
+
+    /** Whether this loop will request a check, and has yet to. */
+    public boolean isAboutToRequest(ClusterState cluster) {
+        return (isDue || hasHintedEntries)
+                && cluster.view().serves(self)
+                && cluster.buckets().hasAny(Catalogue.Kind.INDEXED);
     }
 
     public void tick(EventContext event) {

@@ -86,9 +86,17 @@ public final class IndexUpkeep implements OutboxConsumer {
         return !queue.isEmpty() || passes.isBusy() || !waiters.isEmpty();
     }
 
-    /** Whether passes are running or being planned. */
-    public boolean isChecking() {
-        return passes.isBusy();
+    /** Whether no pass is running or being planned, and this node owes the partition no requested check. */
+    public boolean isChecked(int partition, ClusterState cluster) {
+        return !passes.isBusy() && !passes.owesCheck(partition, cluster);
+    }
+
+    /**
+     * Whether this is an index entry whose owners may still lack its update of this time. Until then, they keep what
+     * that update removes, also if a newer one has replaced it.
+     */
+    public boolean isUndelivered(int partition, Key entry, long time) {
+        return isIndexUpdate(entry) && !queue.hasSettled(partition, entry, time);
     }
 
     public PassProgress passProgress() {

@@ -14,6 +14,7 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.background.BackgroundBudget;
@@ -131,6 +132,26 @@ final class Passes {
 
     boolean isBusy() {
         return next < partitions || !running.isEmpty();
+    }
+
+    /** Whether a requested check of the partition is up to this node, and has not ended. It may not have begun. */
+    boolean owesCheck(int partition, ClusterState cluster) {
+        if (!self.equals(cluster.view().firstWritableOwner(partition))) {
+            return false;
+        }
+        try {
+            return cluster.buckets().list(Catalogue.Kind.INDEXED).stream()
+                    .anyMatch(bucket -> bucket.indexes().maintained().stream()
+                            .anyMatch(index -> lacksCheck(bucket, index, partition, cluster.view())));
+        } catch (UnreadableException alreadyReported) {
+            return true;
+        }
+    }
+
+    private boolean lacksCheck(BucketProperties bucket, Index index, int partition, ClusterView view) {
+        long wantedLevel = RequestedChecks.wantedLevel(bucket, index, partition, view);
+        Key marker = markers().of(Entries.bucketOf(bucket.bucket(), index), partition);
+        return wantedLevel > 0 && wantedLevel > RequestedChecks.levelOf(EntryState.of(store.read(partition, marker)));
     }
 
     void tick(BackgroundBudget budget, EventContext event) {

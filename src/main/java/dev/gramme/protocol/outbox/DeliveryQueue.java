@@ -240,6 +240,12 @@ public final class DeliveryQueue implements ScanTarget {
         return open.values();
     }
 
+    /** Whether the entry's pending update has already settled a state of this time, or a later one. */
+    public boolean hasSettled(int partition, Key entry, long time) {
+        return open.get(new PendingUpdate.Id(partition, entry)) instanceof PendingUpdate update
+                && update.settledTime >= time;
+    }
+
     boolean holds(PendingUpdate update) {
         return open.get(update.id) == update;
     }

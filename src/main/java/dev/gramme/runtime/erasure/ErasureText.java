@@ -65,7 +65,7 @@ record ErasureText(ErasureSchedule schedule, long wallMillis) {
         String activity = switch (round.step()) {
             case DELIVER, DELIVER_REPAIRED, DELIVER_FORGOTTEN -> "delivering hints, index updates and events";
             case COMPARE, COMPARE_FORGOTTEN -> "comparing replicas";
-            case FORGET, AUDIT -> "searching for remains";
+            case FORGET, AUDIT, AUDIT_HEADS, AUDIT_PAGES -> "searching for remains";
             case FILES -> "rewriting files";
             case CONFIRM -> "confirming";
         };
@@ -100,6 +100,7 @@ record ErasureText(ErasureSchedule schedule, long wallMillis) {
             case QUARANTINE -> hold.where() + " has files in quarantine/";
             case TOMBSTONES -> "deleted or expired keys wait for their purge";
             case EXPIRED_SIBLINGS -> "expired values are kept beside live siblings";
+            case HIDDEN_SIBLINGS -> "keys keep siblings that a switch to last-write-wins or strong has hidden";
             case REMOVED_FIELDS -> "documents remember removed fields";
             case RETRY_RESULTS -> "strong keys keep returned values for retries";
             case STREAM_EVENTS -> "change streams retain events";
@@ -120,6 +121,8 @@ record ErasureText(ErasureSchedule schedule, long wallMillis) {
             case UNCONFIRMED_TIME -> "Check its clock, and that it reaches a majority.";
             case QUARANTINE -> "Restore what you need from those files, and delete them.";
             case TOMBSTONES -> hold.untilMillis() == 0 ? "They are never purged with `--collect-after 0`." : "";
+            case HIDDEN_SIBLINGS ->
+                hold.untilMillis() == 0 ? "Write or delete the keys that had siblings at the switch." : "";
             case EXPIRED_SIBLINGS, REMOVED_FIELDS ->
                 hold.untilMillis() == 0 ? "If that lasts, write those keys again." : "";
             case RING_CHANGE, REBUILD, RETRY_RESULTS, STREAM_EVENTS, TRANSACTIONS, BULK_DELETES, DROPPED_DATA -> "";

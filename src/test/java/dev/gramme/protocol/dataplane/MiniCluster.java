@@ -33,6 +33,7 @@ import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.background.BackgroundAdmission;
@@ -51,6 +52,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -108,6 +110,9 @@ public final class MiniCluster {
 
     /** The controller of background work for a node that starts. */
     public Function<NodeId, BackgroundAdmission> control = node -> new BackgroundController(BackgroundPace.UNLIMITED);
+
+    /** Applies a log entry. A test may put its own planes into {@link #planes}, and their entries elsewhere. */
+    public BiConsumer<NodeId, List<Mutation>> log = (node, entry) -> entry.forEach(disks.get(node)::apply);
 
     private final ArrayDeque<Delivery> queue = new ArrayDeque<>();
 
@@ -497,8 +502,7 @@ public final class MiniCluster {
             case DataEffect.Send send -> transmit(new Flight(at, send.to(), send.message()));
             case DataEffect.Persist persist -> {
                 logWrites++;
-                MemoryDisk disk = disks.get(at);
-                persist.mutations().forEach(disk::apply);
+                log.accept(at, persist.mutations());
                 if (waitingLog.test(at)
                         || waitingWrites.stream().anyMatch(write -> write.at().equals(at))) {
                     waitingWrites.add(new Delivery(at, new DataEvent.Persisted(persist.writeId())));

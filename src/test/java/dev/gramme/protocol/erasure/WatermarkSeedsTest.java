@@ -65,7 +65,7 @@ class WatermarkSeedsTest {
         }
 
         List<String> falseClaims() {
-            for (int i = 0; i < 1_200 && falseClaims.isEmpty(); i++) {
+            for (int i = 0; i < 1_600 && falseClaims.isEmpty(); i++) {
                 step();
                 cluster.noteFiles();
                 check();
