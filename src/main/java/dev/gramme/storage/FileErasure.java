@@ -1,6 +1,7 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.erasure.ErasableFiles;
+import dev.gramme.protocol.erasure.Hold;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.file.CleanMark;
 import dev.gramme.storage.file.StorageContext;
@@ -8,10 +9,12 @@ import dev.gramme.storage.log.LogErasure;
 import dev.gramme.storage.partition.TransferredFiles;
 import dev.gramme.storage.partition.files.ErasingRewrites;
 import dev.gramme.storage.partition.files.KnownFiles;
+import dev.gramme.storage.space.DiskBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,11 @@ public final class FileErasure implements ErasableFiles {
     private byte @Nullable [] saved;
 
     private long savedMark = CleanMark.NONE;
+
+    // The results of the last attempts.
+    private boolean hasBegun = true;
+    private final BitSet failing = new BitSet();
+    private final BitSet toRewrite = new BitSet();
 
     FileErasure(StorageEngine engine) {
         this.engine = engine;
@@ -78,6 +86,9 @@ public final class FileErasure implements ErasableFiles {
 
     @Override
     public boolean begin() {
+        hasBegun = false;
+        failing.clear();
+        toRewrite.clear();
         try {
             if (!LogErasure.erase(engine.writer, engine.log, engine.checkpointer::checkpointPaced)
                     || !engine.checkpointer.eraseHints()) {
@@ -86,6 +97,7 @@ public final class FileErasure implements ErasableFiles {
             // A power failure must not bring the deleted segments back.
             context.disk().fsyncDirectory(context.directory().logDirectory());
             rewrites.begin();
+            hasBegun = true;
             return true;
         } catch (IOException | RuntimeException failure) {
             return failed(failure);
@@ -94,19 +106,38 @@ public final class FileErasure implements ErasableFiles {
 
     @Override
     public boolean erase(int partition) {
+        failing.clear(partition);
+        toRewrite.clear(partition);
         try {
             // A salvage or a transfer in progress has a copy of the file's older states.
             if (engine.stores.states().hidesFile(partition)
-                    || engine.stores.partitionFiles().quarantine().isSalvaging(partition)
-                    || !rewrites.erase(partition)
+                    || engine.stores.partitionFiles().quarantine().isSalvaging(partition)) {
+                return false;
+            }
+            toRewrite.set(partition, !rewrites.erase(partition));
+            if (toRewrite.get(partition)
                     || Disk.exists(TransferredFiles.incomingPath(context.partitionFile(partition)))) {
                 return false;
             }
             known.fsyncDirectory();
             return true;
         } catch (IOException | RuntimeException failure) {
+            failing.set(partition);
             return failed(failure);
         }
+    }
+
+    @Override
+    public Hold.@Nullable Cause stall() {
+        if (!hasBegun || !failing.isEmpty()) {
+            return engine.space.isFull() ? Hold.Cause.NO_ROOM_TO_REWRITE : Hold.Cause.FILE_UNAVAILABLE;
+        }
+        // A rewrite in progress gives its room back.
+        DiskBudget budget = engine.space.measure();
+        return budget.runningRewriteBytes() == 0
+                        && toRewrite.stream().anyMatch(partition -> known.bytes(partition) > budget.room())
+                ? Hold.Cause.NO_ROOM_TO_REWRITE
+                : null;
     }
 
     @Override
@@ -128,7 +159,7 @@ public final class FileErasure implements ErasableFiles {
         return rewrites.rewrittenBytes();
     }
 
-    /** The failing file reports itself as unavailable or damaged, and the watermark shows that the erasure waits. */
+    /** The failing file reports itself as unavailable or damaged, and {@link #stall} shows that the erasure waits. */
     private static boolean failed(Exception failure) {
         LOG.log(System.Logger.Level.DEBUG, "An erasure will be retried", failure);
         return false;

@@ -12,8 +12,10 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.erasure.Hold;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.testing.Markers;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -124,6 +126,45 @@ class FileErasureTest {
     private Key record(int number, String sort) {
         return Key.of(
                 "b", new FullName(Bytes.utf8(markers.of("name " + number)), Bytes.utf8(sort)), Fixture.PARTITIONS);
+    }
+
+    @Test
+    void a_rewrite_that_has_no_room_is_named_until_it_has() throws Exception {
+        write(1, 1, "old");
+        write(1, 2, "new");
+        FileErasure erasure = node.storage.erasure();
+        assertTrue(erasure.begin());
+        assertFalse(erasure.erase(1));
+        assertThat(erasure.stall()).isNull();
+
+        node.disk.free.set(1);
+        assertEquals(Hold.Cause.NO_ROOM_TO_REWRITE, erasure.stall());
+
+        node.disk.free.set(Long.MAX_VALUE);
+        erase();
+        assertThat(erasure.stall()).isNull();
+    }
+
+    @Test
+    void a_file_that_can_not_be_opened_is_named() {
+        write(1, 1, "one");
+        node.restartCleanly();
+        assertTrue(node.storage.erasure().begin());
+        node.disk.opening = name -> new IOException("Permission denied");
+
+        assertFalse(node.storage.erasure().erase(1));
+
+        assertEquals(Hold.Cause.FILE_UNAVAILABLE, node.storage.erasure().stall());
+    }
+
+    @Test
+    void a_checkpoint_that_fails_is_named() {
+        node.persist(Fixture.set(1, Fixture.state(1, "one")));
+        node.disk.opening = name -> new IOException("Permission denied");
+
+        assertFalse(node.storage.erasure().begin());
+
+        assertEquals(Hold.Cause.FILE_UNAVAILABLE, node.storage.erasure().stall());
     }
 
     @Test

@@ -37,6 +37,7 @@ public final class ErasureRounds {
     private List<Hold> obstacles = List.of();
     private List<Hold> remains = List.of();
     private ErasureReport.@Nullable Round round;
+    private Hold.@Nullable Cause stall;
     private long attempt;
 
     /** The topology's epoch and the upheavals when this node joined its round. */
@@ -99,6 +100,11 @@ public final class ErasureRounds {
         }
     }
 
+    /** Notes what {@link ErasableFiles#stall} says, after some work on the step {@link ErasureStep#FILES}. */
+    public void stalledBy(Hold.@Nullable Cause cause) {
+        stall = cause;
+    }
+
     /** Whether a poll might begin a round now. */
     public boolean wantsRound(long wallMillis) {
         if (wantedMillis > Math.max(watermark.roundMillis(), round == null ? 0 : round.beganMillis())) {
@@ -137,6 +143,9 @@ public final class ErasureRounds {
         }
         if (round != null && (!found.isEmpty() || hasChanged(round, situation))) {
             round = null;
+        }
+        if (stall != null && round != null && round.step() == ErasureStep.FILES) {
+            found.add(Hold.of(stall, self.name()));
         }
         if (situation.hasQuarantine) {
             found.add(Hold.of(Hold.Cause.QUARANTINE, self.name()));
@@ -273,6 +282,7 @@ public final class ErasureRounds {
     private void join(ErasureReport.Round joined, Situation situation) {
         round = joined.at(ErasureStep.DELIVER, NOT_BEGUN);
         attempt++;
+        stall = null;
         epoch = situation.view.topology().epoch();
         upheavals = situation.upheavals;
         lastBeganMillis = joined.beganMillis();

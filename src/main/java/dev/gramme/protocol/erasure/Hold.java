@@ -19,6 +19,8 @@ public record Hold(Cause cause, String where, long sinceMillis, long untilMillis
         NODE_SILENT,
         NODE_EVICTED,
         NODE_FULL,
+        NO_ROOM_TO_REWRITE,
+        FILE_UNAVAILABLE,
         PREVIOUS_RELEASE,
         RING_CHANGE,
         REBUILD,

@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jboss.logging.Logger;
@@ -158,20 +159,24 @@ public final class ErasureLoop implements AutoCloseable {
     }
 
     public void register(NodeMetrics metrics) {
+        register(metrics, this::status, storage.erasure()::rewrittenBytes);
+    }
+
+    static void register(NodeMetrics metrics, Supplier<ErasureStatus> status, LongSupplier rewrittenBytes) {
         metrics.gauge(
                 "gramme.erasure.watermark.seconds",
                 "Unix time before which everything that was deleted is erased on all nodes; 0 if none is known",
-                () -> status().erasedBefore() instanceof String time
+                () -> status.get().erasedBefore() instanceof String time
                         ? Instant.parse(time).toEpochMilli() / 1e3
                         : 0);
         metrics.gauge(
                 "gramme.erasure.late",
                 "1 if the deadline of --erase-after is near or has passed",
-                () -> status().late() ? 1 : 0);
+                () -> status.get().late() ? 1 : 0);
         metrics.counter(
                 "gramme.erasure.rewritten.bytes",
                 "Size of the partition files that were rewritten only to erase deleted data",
-                storage.erasure()::rewrittenBytes);
+                rewrittenBytes::getAsLong);
     }
 
     private void run() {
@@ -230,6 +235,7 @@ public final class ErasureLoop implements AutoCloseable {
             int left = task.step() == ErasureStep.FILES ? files.advance(task, System.nanoTime()) : 0;
             hasQuarantine = storage.erasure().hasQuarantine();
             rounds.progressed(new StepProgress(left, List.of()));
+            rounds.stalledBy(left > 0 ? storage.erasure().stall() : null);
         }
     }
 

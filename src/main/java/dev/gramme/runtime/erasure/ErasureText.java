@@ -93,6 +93,8 @@ record ErasureText(ErasureSchedule schedule, long wallMillis) {
             case NODE_SILENT -> hold.where() + " does not answer";
             case NODE_EVICTED -> hold.where() + " is evicted, and keeps its files";
             case NODE_FULL -> hold.where() + " takes no writes";
+            case NO_ROOM_TO_REWRITE -> hold.where() + " has no room to rewrite a file";
+            case FILE_UNAVAILABLE -> hold.where() + " can't read or write a file";
             case PREVIOUS_RELEASE -> "the cluster version is still 0.9";
             case RING_CHANGE -> "the ring is changing";
             case REBUILD -> hold.where() + " is rebuilding partitions";
@@ -117,6 +119,8 @@ record ErasureText(ErasureSchedule schedule, long wallMillis) {
                         + " back, or remove it and wipe its disk. A removed node counts until it has been"
                         + " down for an hour.";
             case NODE_FULL -> "Give its disk more room, for its hints and for the rewrites of its files.";
+            case NO_ROOM_TO_REWRITE -> "Give its disk room for a copy of its largest partition file.";
+            case FILE_UNAVAILABLE -> "Check its disk. `gramme doctor` and its log name the file.";
             case PREVIOUS_RELEASE -> "Upgrade all members; `gramme cluster raise-version` skips the wait that follows.";
             case UNCONFIRMED_TIME -> "Check its clock, and that it reaches a majority.";
             case QUARANTINE -> "Restore what you need from those files, and delete them.";

@@ -35,6 +35,9 @@ final class ErasingCluster {
     final Set<NodeId> withQuarantine = new HashSet<>();
     final Map<NodeId, Long> upheavals = new HashMap<>();
 
+    /** The nodes that can't erase their files. */
+    final Map<NodeId, Hold.Cause> stalls = new HashMap<>();
+
     /** A deliberate bug: nodes report these steps as done without doing them. */
     Set<ErasureStep> skipped = Set.of();
 
@@ -94,7 +97,8 @@ final class ErasingCluster {
         ErasureTask task = own.task();
         StepProgress progress = planes.erase(
                 node, task != null && task.step().isInDataLoops() && !skipped.contains(task.step()) ? task : null);
-        if (task != null) {
+        own.stalledBy(stalls.get(node));
+        if (task != null && !(task.step() == ErasureStep.FILES && stalls.containsKey(node))) {
             if (task.step() == ErasureStep.FILES
                     && own.report().round().progress().left() > 0) {
                 files.put(node, held(node));

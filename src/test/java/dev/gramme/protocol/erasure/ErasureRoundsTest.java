@@ -101,6 +101,21 @@ class ErasureRoundsTest {
     }
 
     @Test
+    void a_node_that_can_not_erase_a_file_is_named_and_the_same_round_goes_on_afterwards() {
+        cluster.stalls.put(cluster.node(3), Hold.Cause.FILE_UNAVAILABLE);
+        cluster.request();
+        runUntilStep(ErasureStep.FILES);
+        long began = cluster.rounds.get(cluster.node(2)).task().beganMillis();
+        cluster.pass(1_000);
+        assertThat(cluster.status(cluster.node(1)).holds())
+                .containsExactly(new Hold(Hold.Cause.FILE_UNAVAILABLE, "n3", 0, 0));
+
+        cluster.stalls.clear();
+        cluster.runUntil(() -> watermark() == began);
+        assertThat(causes()).isEmpty();
+    }
+
+    @Test
     void no_round_begins_while_any_node_lacks_a_confirmed_time() {
         cluster.planes.unconfirmedTime = cluster.node(3)::equals;
         cluster.pass(100);

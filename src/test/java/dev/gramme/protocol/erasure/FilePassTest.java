@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class FilePassTest {
@@ -51,6 +52,11 @@ class FilePassTest {
         @Override
         public boolean erase(int partition) {
             return true;
+        }
+
+        @Override
+        public Hold.@Nullable Cause stall() {
+            return null;
         }
 
         @Override
