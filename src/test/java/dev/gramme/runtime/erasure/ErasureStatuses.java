@@ -1,0 +1,39 @@
+package dev.gramme.runtime.erasure;
+
+import dev.gramme.api.cluster.ErasureStatus;
+import dev.gramme.protocol.erasure.ClusterErasure;
+import dev.gramme.protocol.erasure.ErasureSchedule;
+import dev.gramme.protocol.erasure.Hold;
+import dev.gramme.protocol.erasure.Watermark;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+
+/** Makes what a node says about erasure, with a deadline of seven days, some days after a requested round. */
+public final class ErasureStatuses {
+    public static final long WATERMARK =
+            Instant.parse("2027-03-01T09:12:40.500Z").toEpochMilli();
+    public static final Hold TOMBSTONES = new Hold(Hold.Cause.TOMBSTONES, "customers", WATERMARK, afterDays(1));
+    public static final Hold QUARANTINE = new Hold(Hold.Cause.QUARANTINE, "n2", 0, 0);
+
+    private ErasureStatuses() {}
+
+    private static long afterDays(int days) {
+        return WATERMARK + Duration.ofDays(days).toMillis();
+    }
+
+    public static ErasureStatus after(int days, Hold... holds) {
+        return of(days, true, WATERMARK, holds);
+    }
+
+    /** Another round was requested, and has not finished. */
+    public static ErasureStatus requested(Hold... holds) {
+        return of(1, true, afterDays(1), holds);
+    }
+
+    static ErasureStatus of(int days, boolean isCurrent, long requestedMillis, Hold... holds) {
+        Watermark watermark = new Watermark(WATERMARK, WATERMARK, 1, false);
+        return new ErasureText(new ErasureSchedule(Duration.ofDays(7).toMillis()), afterDays(days))
+                .status(new ClusterErasure(watermark, null, List.of(holds)), isCurrent, requestedMillis);
+    }
+}
