@@ -168,8 +168,8 @@ public record KeyRemains(ClusterState cluster, long beganMillis, long purgeAgeMi
 
     /**
      * The bucket was switched to a policy that shows one sibling, at some time after the others were written. A strong
-     * key's first proposal moves them to lost-and-found. Under last-write-wins only a write does: if this node had missed a switch back,
-     * it would drop siblings that readers see.
+     * key's first proposal moves them to lost-and-found. Under last-write-wins they wait for a write: if this node had
+     * missed a switch back, it would drop siblings that readers see.
      */
     private void inHiddenSiblings(VersionSet state, Found found) {
         ConflictPolicy policy = cluster.policy(found.key);

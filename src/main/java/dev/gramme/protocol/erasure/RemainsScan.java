@@ -28,8 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads all states of one partition, or its pages of streams, notes their {@linkplain KeyRemains remains}, and in the step {@link
- * ErasureStep#FORGET} gets rid of those that it can. Whether that has worked is left to the audit. Not thread-safe.
+ * Reads all states of one partition, or its pages of streams, notes their {@linkplain KeyRemains remains}, and in the
+ * step {@link ErasureStep#FORGET} gets rid of those that it can. Whether that has worked is left to the audit. Not
+ * thread-safe.
  */
 final class RemainsScan {
     private static final int PAGE_BYTES = 1 << 20;

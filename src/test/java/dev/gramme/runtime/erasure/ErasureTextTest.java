@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the doctor and the metrics say about erasure. */
-class ErasureReportsTest {
+class ErasureTextTest {
     @Test
     void the_doctor_warns_a_day_before_the_deadline_with_each_hold_and_remedy() {
         assertThat(ErasureText.problem(ErasureStatuses.after(5, ErasureStatuses.QUARANTINE)))
