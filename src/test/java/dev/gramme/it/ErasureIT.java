@@ -23,6 +23,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("mostly-waits")
 class ErasureIT {
     private static final String JSON = "application/json";
+    private static final String ITEM = "'Item':{'id':{'S':'%s'},'mail':{'S':'%s'},'note':{'S':'%s'}}";
 
     private final Markers markers = new Markers(1);
 
@@ -49,7 +52,8 @@ class ErasureIT {
     @Test
     void no_file_has_what_was_deleted_before_the_watermark() throws Exception {
         Prerequisites.requirePrograms("faketime");
-        try (TestCluster started = TestCluster.start(directory, 4, "--partitions", "8", "--collect-after", "2")) {
+        try (TestCluster started =
+                TestCluster.start(directory, 4, "--partitions", "8", "--collect-after", "2", "--dynamodb")) {
             cluster = started;
             Members.awaitComplete(cluster);
             createBuckets();
@@ -68,6 +72,9 @@ class ErasureIT {
 
             Instant retained = Instant.now();
             writeAndDeleteWithRetention();
+            writeAndDeleteItems();
+            writeAndDeleteTable();
+            writeAndDropBucket();
             Instant end = Instant.now();
             assertThat(found().keySet())
                     .containsAll(markers.labels().stream()
@@ -79,7 +86,7 @@ class ErasureIT {
             assertThat(run.out())
                     .contains("everything deleted before", "change streams retain events", "erase again after");
             assertThat(watermark()).isAfter(deleted).isBefore(retained);
-            assertThat(found()).containsKeys("name in a stream", "value in a history");
+            assertThat(found()).containsKeys("name in a stream", "value in a history", "item in a stream");
 
             restartSixDaysLater();
             await(
@@ -169,6 +176,84 @@ class ErasureIT {
         await(
                 "the bulk delete is done",
                 () -> cluster.node(1).get("/v1/deletes/plain").body().contains("done"));
+    }
+
+    private void writeAndDeleteItems() {
+        createTable("people", "");
+        call("PutItem", "people", json(ITEM, "key of an item", "index key of an item", "projected attribute"));
+        awaitIndexed("people", "projected attribute");
+        call("DeleteItem", "people", json("'Key':{'id':{'S':'%s'}}", "key of an item"));
+
+        createTable("visits", ",'StreamSpecification':{'StreamEnabled':true,'StreamViewType':'NEW_AND_OLD_IMAGES'}");
+        call("PutItem", "visits", json("'Item':{'id':{'S':'ann'},'note':{'S':'%s'}}", "item in a stream"));
+        call("PutItem", "visits", "'Item':{'id':{'S':'ann'}}");
+    }
+
+    private void writeAndDeleteTable() {
+        createTable("former", "");
+        call(
+                "PutItem",
+                "former",
+                json(ITEM, "key in a deleted table", "index key in a deleted table", "item in a deleted table"));
+        awaitIndexed("former", "item in a deleted table");
+        String buckets = cluster.node(1).get("/v1/buckets").body();
+        Matcher bucket = Pattern.compile("dynamodb\\.former\\.[\\w.-]+").matcher(buckets);
+        assertThat(bucket.find()).as(buckets).isTrue();
+        call("DeleteTable", "former", "");
+        await(
+                "the table is emptied",
+                () -> cluster.node(1)
+                        .get("/v1/deletes/" + bucket.group())
+                        .body()
+                        .contains("done"));
+    }
+
+    private void writeAndDropBucket() {
+        send(
+                "PUT",
+                "/v1/buckets/dropped",
+                json("{'consistency':'strong','changes':'history','indexes':{'mail':['/mail']}}"));
+        send(
+                "PUT",
+                "/v1/kv/dropped/" + markers.of("name in a dropped bucket"),
+                json("{'mail':'%s','note':'%s'}", "entry of a dropped bucket", "value in a dropped bucket"));
+        send("DELETE", "/v1/buckets/dropped", "");
+        await(
+                "the name of the dropped bucket is free",
+                () -> !cluster.node(1).get("/v1/buckets/dropped").body().contains("dropping"));
+    }
+
+    private void createTable(String name, String options) {
+        call("CreateTable", name, """
+                'BillingMode':'PAY_PER_REQUEST',
+                'KeySchema':[{'AttributeName':'id','KeyType':'HASH'}],
+                'AttributeDefinitions':[{'AttributeName':'id','AttributeType':'S'},
+                  {'AttributeName':'mail','AttributeType':'S'}],
+                'GlobalSecondaryIndexes':[{'IndexName':'by-mail','Projection':{'ProjectionType':'ALL'},
+                  'KeySchema':[{'AttributeName':'mail','KeyType':'HASH'}]}]
+                """ + options);
+    }
+
+    private void awaitIndexed(String table, String label) {
+        await(
+                "the index has the item",
+                () -> call("Scan", table, "'IndexName':'by-mail'").contains(markers.of(label)));
+    }
+
+    private String call(String operation, String table, String parameters) {
+        String body = "{'TableName':'" + table + "'" + (parameters.isEmpty() ? "" : "," + parameters) + "}";
+        HttpResponse<String> response = Awaitility.await(operation)
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> cluster.node(1)
+                                .send(
+                                        "/console/dynamodb",
+                                        request -> request.header("X-Amz-Target", "DynamoDB_20120810." + operation)
+                                                .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))),
+                        answer -> answer.statusCode() < 500);
+        assertThat(response.statusCode()).as(operation + ": " + response.body()).isEqualTo(200);
+        return response.body();
     }
 
     private void restartSixDaysLater() throws InterruptedException {
