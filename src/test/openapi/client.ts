@@ -106,6 +106,9 @@ export async function useAll(baseUrl: string): Promise<string> {
   const scrub = await client.GET("/v1/cluster/scrub");
   await client.POST("/v1/cluster/scrub");
   await client.DELETE("/v1/cluster/scrub");
+  await client.POST("/v1/cluster/erasure");
+  const erasure = await client.GET("/v1/cluster/erasure");
+  check(erasure.data?.summary?.includes("erased") === true, "erasure");
   const losses = await client.GET("/v1/cluster/losses");
   const accepted = await client.DELETE("/v1/cluster/losses");
   check(losses.data?.partitions.length === 0 && accepted.data?.partitions.length === 0, "losses");
@@ -153,6 +156,9 @@ export async function useAll(baseUrl: string): Promise<string> {
   // The first key comes from a node's disk, so a cluster without keys refuses another one.
   check(added.error !== undefined && !secrets[0] && keys.data?.keys.length === 0, "access keys");
   await client.GET("/v1/echo", { params: { query: { bytes: 3 } }, parseAs: "blob" });
+
+  const reserved = await client.DELETE("/v1/buckets/{bucket}", { params: { path: { bucket: "gramme-deletes" } } });
+  check(reserved.error?.detail !== undefined, "drop");
 
   // A problem says what to do.
   const wrong = await client.PUT("/v1/buckets/{bucket}", { ...bucket, body: { r: 99 } });
