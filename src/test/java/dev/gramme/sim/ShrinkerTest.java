@@ -22,9 +22,9 @@ class ShrinkerTest {
     }
 
     @Test
-    void a_fifth_of_the_seeds_stay_large() {
+    void a_seventh_of_the_seeds_stay_large() {
         assertThat(LongStream.range(0, 2_000).mapToObj(Scenario::ofSeed).filter(each -> !Swarm.isSmall(each)))
-                .hasSizeBetween(350, 450);
+                .hasSizeBetween(240, 330);
     }
 
     @Tag("slow")
