@@ -68,7 +68,7 @@ class MutantsTest {
             Map.entry(Mutant.IGNORES_CHECKSUMS, 2L),
             Map.entry(Mutant.READS_NEW_OWNERS_AT_COMMIT, 2L),
             Map.entry(Mutant.REPORTS_INDETERMINATE_AS_FAILED, 2L),
-            Map.entry(Mutant.ANSWERS_BEFORE_PROMISING, 2L),
+            Map.entry(Mutant.ANSWERS_BEFORE_PROMISING, 5L),
             Map.entry(Mutant.ACKNOWLEDGES_BEFORE_FSYNC, 2L),
             Map.entry(Mutant.READS_ONE_OWNER, 21L),
             Map.entry(Mutant.KEEPS_HINT_ACTOR, 4L),
@@ -106,7 +106,7 @@ class MutantsTest {
             Map.entry(Mutant.USES_NO_FALLBACKS, 9L),
             Map.entry(Mutant.CACHES_OVERTAKEN_READS, 7L),
             Map.entry(Mutant.GIVES_UP_ON_SUSPECTS, 4L),
-            Map.entry(Mutant.DROPS_NOTICES_AFTER_NEW_CHANGES, 31L),
+            Map.entry(Mutant.DROPS_NOTICES_AFTER_NEW_CHANGES, 42L),
             Map.entry(Mutant.DROPS_NOTICES_WHEN_SENT, 6L),
             Map.entry(Mutant.OVERLOOKS_LOST_PAGES, 7L),
             Map.entry(Mutant.CLOSES_SHARDS_AT_ONCE, 20L),
@@ -116,6 +116,7 @@ class MutantsTest {
             Map.entry(Mutant.IGNORES_ACCEPTED_STATES, 4L),
             Map.entry(Mutant.EXPIRES_LOCKED_VALUES_AFTER_ROLLBACK, 3L),
             Map.entry(Mutant.IGNORES_HOLDS, 4L),
+            Map.entry(Mutant.NEVER_MARKS_ALL_INCOMPLETE, 4L),
             Map.entry(Mutant.NEVER_COMPLETE_AGAIN, 2L));
 
     @TestFactory
