@@ -17,7 +17,7 @@ final class RestRows {
         clientRing nodeRun
         listDeletes getDelete cancelDelete listBuckets getBucket putBucket clusterStatus members ring load repair
         repairNow scrub scrubNow cancelScrub plan join leave replace remove weight commit cancel backup accessKeys
-        losses acceptLosses erasure eraseNow evict holdVersion raiseVersion editAccessKey
+        losses acceptLosses erasure eraseNow evict holdVersion raiseVersion editAccessKey dropBucket
         addAccessKey removeAccessKey rotateAccessKey audit echo doctor probes supportBundle top zone replicas
         snapshotStep reportBackup backUpKeys restoreKeys""".split("\\s+"));
 
