@@ -129,7 +129,7 @@ class FlippedBitsTest {
         try {
             for (int slices = 0; !trees.isReady(partition); slices++) {
                 assertTrue(slices < 100, what + ": the Merkle tree never becomes ready");
-                trees.build(partition);
+                trees.prepareBuild(partition).run();
             }
         } catch (StoreBrokenException reported) {
             return;

@@ -205,7 +205,7 @@ final class ModelledStorage implements AutoCloseable {
                         .toList(),
                 expiredValues());
         storage.engine.stores.states().trees().unload(0);
-        storage.merkleTrees().build(0);
+        storage.merkleTrees().prepareBuild(0).run();
         assertEquals(
                 new ReferenceTrees(1, partition -> model).root(0),
                 storage.merkleTrees().root(0));

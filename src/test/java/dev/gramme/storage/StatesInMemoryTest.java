@@ -70,6 +70,29 @@ class StatesInMemoryTest {
         }
     }
 
+    @Test
+    void the_loop_builds_a_prepared_merkle_tree_without_a_file() {
+        FaultyDisk disk = new FaultyDisk();
+        AtomicLong fileReads = new AtomicLong();
+        int number = KEYS.getFirst();
+        try (NodeStorage storage = NodeStorage.open(settings(directory), disk)) {
+            persistNow(storage, set(number, state(1, VALUE)));
+        }
+        try (NodeStorage storage = NodeStorage.open(settings(directory), disk)) {
+            persistNow(storage, set(number, state(2, VALUE)));
+            Runnable build = storage.merkleTrees().prepareBuild(partition(number));
+            disk.reading = (name, place) -> {
+                fileReads.incrementAndGet();
+                return null;
+            };
+
+            build.run();
+
+            assertThat(storage.merkleTrees().isReady(partition(number))).isTrue();
+            assertThat(fileReads).hasValue(0);
+        }
+    }
+
     /** Without this, each new key would cost a read of the file at every owner. */
     @Test
     void a_loaded_merkle_tree_shows_that_a_key_is_new() {
@@ -80,7 +103,7 @@ class StatesInMemoryTest {
         try (NodeStorage storage = NodeStorage.open(settings(directory), disk)) {
             persistNow(storage, set(present, state(1, VALUE)));
             storage.checkpoint();
-            storage.merkleTrees().build(partition(present));
+            storage.merkleTrees().prepareBuild(partition(present)).run();
             disk.reading = (name, place) -> {
                 fileReads.incrementAndGet();
                 return null;

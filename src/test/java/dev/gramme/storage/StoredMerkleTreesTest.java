@@ -60,7 +60,7 @@ class StoredMerkleTreesTest {
     private static void build(MerkleTrees trees, int partition) {
         for (int slices = 0; !trees.isReady(partition); slices++) {
             assertTrue(slices < 100, "the Merkle tree of partition " + partition + " never becomes ready");
-            trees.build(partition);
+            trees.prepareBuild(partition).run();
         }
     }
 
@@ -172,6 +172,32 @@ class StoredMerkleTreesTest {
             checkpoints.join();
             assertTreesAreRight(storage, 10);
         }
+    }
+
+    @Test
+    void changes_between_the_preparation_and_the_build_never_give_a_wrong_tree() {
+        Random random = new Random(6);
+        int ready = 0;
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            StoredMerkleTrees trees = (StoredMerkleTrees) storage.merkleTrees();
+            for (int round = 0; round < 200; round++) {
+                int p = random.nextInt(PARTITIONS);
+                trees.unload(p);
+                Runnable build = trees.prepareBuild(p);
+                for (int i = 0; i < 10; i++) {
+                    change(storage, random);
+                }
+                if (round % 10 == 0) {
+                    storage.checkpoint();
+                }
+                build.run();
+                if (trees.isReady(p)) {
+                    ready++;
+                    assertEquals(new ReferenceTrees(PARTITIONS, this::of).root(p), trees.root(p), "round " + round);
+                }
+            }
+        }
+        assertTrue(ready > 0 && ready < 200, ready + " trees became ready");
     }
 
     @Test

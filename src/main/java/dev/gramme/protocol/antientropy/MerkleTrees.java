@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Merkle trees by which anti-entropy compares this node's data with that of other owners: one for each partition,
  * over its keys and their states, without hints. Unless a method says otherwise, only the data loop that handles the
- * partition calls it. Calls may wait for the disk.
+ * partition calls it.
  *
  * <p>Contract: a tree matches exactly what readers of the partition see at the same moment, including mutations that
  * are visible and not yet durable. A partition without data has an empty tree. If data can't be read, every method but
@@ -22,20 +22,11 @@ public interface MerkleTrees {
     boolean isReady(int partition);
 
     /**
-     * Does a limited part of the work to build the tree. Call this repeatedly until the tree is ready. It includes all
-     * writes in the meantime.
+     * Reads what the tree needs from the disk, on any thread. The data loop then runs the returned step, which builds
+     * the tree without waiting for the disk. The partition may have changed in between, so repeat both until the tree
+     * is ready.
      */
-    void build(int partition);
-
-    /**
-     * Reads what {@link #build} needs into the store's cache. Call this on another thread first, so that the build does
-     * not make the data loop and its clients wait for the disk.
-     *
-     * @return whether there was anything to read. The caller goes on with the build either way
-     */
-    default boolean prefetch(int partition) {
-        return false;
-    }
+    Runnable prepareBuild(int partition);
 
     /**
      * Returns the hash of the whole tree; 0 if it is empty.

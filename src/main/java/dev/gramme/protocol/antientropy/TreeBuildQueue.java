@@ -28,7 +28,7 @@ public final class TreeBuildQueue {
     /** Those of them that a rebuild waits for. They come first. */
     private final BitSet ofRebuilds = new BitSet();
 
-    private final PolledPage<Boolean> prefetch = new PolledPage<>(BackgroundWork.EXCHANGES);
+    private final PolledPage<Runnable> preparation = new PolledPage<>(BackgroundWork.EXCHANGES);
     /** Their trees could not be built, because the data can't be read. */
     private final BitSet failed = new BitSet();
 
@@ -94,11 +94,11 @@ public final class TreeBuildQueue {
         failed.clear(partition);
         try {
             if (!merkleTrees.isReady(partition)) {
-                // Another thread first reads the next part from the disk. Null means that it has not finished yet.
-                if (prefetch.poll(partition, () -> merkleTrees.prefetch(partition), event) == null) {
+                Runnable build = preparation.poll(partition, () -> merkleTrees.prepareBuild(partition), event);
+                if (build == null) {
                     return false;
                 }
-                merkleTrees.build(partition);
+                build.run();
             }
             partitions.set(partition, !merkleTrees.isReady(partition));
             if (merkleTrees.isReady(partition) && merkleTrees.root(partition) == 0) {

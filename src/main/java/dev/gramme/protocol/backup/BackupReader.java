@@ -142,12 +142,12 @@ public final class BackupReader {
             }
             case ROOT, LEAVES -> {
                 boolean isReady = merkleTrees.isReady(partition);
-                reads.readPage(
+                reads.<Runnable>readPage(
                         partition,
                         BackgroundWork.BACKUP,
-                        () -> isReady || merkleTrees.prefetch(partition),
+                        () -> isReady ? () -> {} : merkleTrees.prepareBuild(partition),
                         context,
-                        (ignored, at) -> reply.accept(() -> tree(asked, at), at),
+                        (build, at) -> reply.accept(() -> tree(asked, build.get(), at), at),
                         startOver);
             }
             case HINTS -> {
@@ -204,12 +204,12 @@ public final class BackupReader {
                 List.of());
     }
 
-    private BackupReply tree(BackupRequest asked, EventContext context) {
+    private BackupReply tree(BackupRequest asked, Runnable build, EventContext context) {
         int partition = asked.partition();
         PurgeFence fence = context.cluster().purgeFences().fence(partition);
         // One step may not finish the tree. The answer then has no root, which means "not known yet".
         if (!merkleTrees.isReady(partition)) {
-            merkleTrees.build(partition);
+            build.run();
         }
         boolean isReady = merkleTrees.isReady(partition);
         List<Long> leaves = isReady && asked.section() == BackupSection.LEAVES

@@ -1,6 +1,7 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.message.Message;
@@ -13,10 +14,12 @@ import dev.gramme.storage.partition.files.PartitionFiles;
 import dev.gramme.storage.sstable.Snapshot;
 import dev.gramme.storage.sstable.StateHeader;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +48,9 @@ public final class StoredMerkleTrees implements MerkleTrees {
      *     that are gone
      */
     private record Loaded(MerkleTree tree, int losses) {}
+
+    /** @param digests gives the digest in the file for a row key of the memtable; null if it was not read */
+    private record FilePart(MerkleTree tree, Function<byte[], @Nullable Long> digests) {}
 
     private final StateStore states;
     private final PartitionFiles files;
@@ -76,37 +82,24 @@ public final class StoredMerkleTrees implements MerkleTrees {
     }
 
     @Override
-    public void build(int partition) {
-        if (isReady(partition)) {
-            return;
-        }
+    public Runnable prepareBuild(int partition) {
         int losses = files.known().losses(partition);
+        int revision = files.known().revision(partition);
         Layer top = memtables[partition].top();
-        MerkleTree tree;
-        int revision;
-        // Again if a flush has ended meanwhile: a state that it moved may be counted neither in the file nor here.
-        do {
-            revision = files.known().revision(partition);
-            tree = top.hidesFile() ? withoutFile(top) : withFile(partition, top, revision);
-        } while (revision != files.known().revision(partition));
-        // If the file has vanished or the top layer was replaced meanwhile, the tree stays unloaded: see isReady().
-        if (tree != null && top == memtables[partition].top()) {
-            makeRoom(partition);
-            loaded[partition] = new Loaded(keep(tree), losses);
-        }
-    }
-
-    /** Builds a tree on another thread and discards it, so that the loop's {@link #build} finds the blocks cached. */
-    @Override
-    public boolean prefetch(int partition) {
-        return !states.hidesFile(partition)
-                && files.query(
-                                partition,
-                                file -> withChanges(
-                                        file,
-                                        memtables[partition].top(),
-                                        files.known().revision(partition)))
-                        != null;
+        FilePart file = top.hidesFile() || !files.known().has(partition)
+                ? new FilePart(new MerkleTree(), key -> 0L)
+                : files.query(partition, snapshot -> read(snapshot, top, revision));
+        return () -> {
+            // The file has vanished, or a flush has ended: a state that it moved may be counted in neither place.
+            if (file != null
+                    && !isReady(partition)
+                    && addChanges(file, top)
+                    && revision == files.known().revision(partition)
+                    && top == memtables[partition].top()) {
+                makeRoom(partition);
+                loaded[partition] = new Loaded(keep(file.tree), losses);
+            }
+        };
     }
 
     /** Copies a tree into a pooled one, which is reused after {@link #unload}. */
@@ -140,35 +133,30 @@ public final class StoredMerkleTrees implements MerkleTrees {
         }
     }
 
-    private MerkleTree withoutFile(Layer top) {
-        MerkleTree tree = new MerkleTree();
-        addChanges(tree, top, key -> 0);
-        return tree;
-    }
-
-    private @Nullable MerkleTree withFile(int partition, Layer top, int revision) {
-        if (!files.known().has(partition)) {
-            return withoutFile(top);
+    private static FilePart read(Snapshot file, Layer top, int revision) {
+        Map<Bytes, Long> unnoted = new HashMap<>();
+        for (PackedMap.Entry entry : top.states().byToken().entries(/* maxBytes= */ 0)) {
+            if (top.states().replaced(entry.key(), revision) == null) {
+                unnoted.put(Bytes.of(entry.key()), file.digest(entry.key()));
+            }
         }
-        return files.query(partition, file -> withChanges(file, top, revision));
+        return new FilePart(
+                new MerkleTree(file.leaves()),
+                key -> top.states().replaced(key, revision) instanceof StateHeader noted
+                        ? Long.valueOf(noted.digest())
+                        : unnoted.get(Bytes.of(key)));
     }
 
-    private MerkleTree withChanges(Snapshot file, Layer top, int revision) {
-        MerkleTree tree = new MerkleTree(file.leaves());
-        addChanges(
-                tree,
-                top,
-                key -> top.states().replaced(key, revision) instanceof StateHeader known
-                        ? known.digest()
-                        : file.digest(key));
-        return tree;
-    }
-
-    private void addChanges(MerkleTree tree, Layer top, ToLongFunction<byte[]> digestInFile) {
+    /** Returns false if a key was written after the file was read, and the memtable does not know what it replaced. */
+    private boolean addChanges(FilePart file, Layer top) {
         for (PackedMap.Entry entry : top.states().byToken().entries(MemtableEntry.HEADER_BYTES)) {
-            long digest = new MemtableEntry(entry.value()).digest();
-            change(tree, StateKeys.key(entry.key()), digestInFile.applyAsLong(entry.key()), digest);
+            Long replaced = file.digests.apply(entry.key());
+            if (replaced == null) {
+                return false;
+            }
+            change(file.tree, StateKeys.key(entry.key()), replaced, new MemtableEntry(entry.value()).digest());
         }
+        return true;
     }
 
     private void change(MerkleTree tree, Key key, long before, long after) {

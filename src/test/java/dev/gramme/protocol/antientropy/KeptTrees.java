@@ -53,8 +53,8 @@ public final class KeptTrees implements MerkleTrees {
     }
 
     @Override
-    public void build(int partition) {
-        // The tree is always ready.
+    public Runnable prepareBuild(int partition) {
+        return () -> {}; // The tree is always ready.
     }
 
     @Override

@@ -273,11 +273,11 @@ public final class TwoOwners {
         }
 
         @Override
-        public void build(int partition) {
+        public Runnable prepareBuild(int partition) {
             if (partition == unbuildable) {
                 throw new UnreadableException("broken by the test");
             }
-            unbuilt--;
+            return () -> unbuilt--;
         }
 
         @Override

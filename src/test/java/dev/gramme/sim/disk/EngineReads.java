@@ -90,7 +90,7 @@ record EngineReads(NodeStorage storage, int partitions, Randomness dice) {
             wrong.add("the digests");
         }
         MerkleTrees trees = storage.merkleTrees();
-        trees.build(partition);
+        trees.prepareBuild(partition).run();
         if (trees.isReady(partition)
                 && trees.root(partition) != new ReferenceTrees(partitions, expected::partition).root(partition)) {
             wrong.add("the Merkle tree");

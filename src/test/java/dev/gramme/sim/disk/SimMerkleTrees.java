@@ -13,11 +13,11 @@ public record SimMerkleTrees(MerkleTrees trees, SimReadErrors errors) implements
     }
 
     @Override
-    public void build(int partition) {
+    public Runnable prepareBuild(int partition) {
         if (!isReady(partition)) {
             errors.scan(partition);
         }
-        trees.build(partition);
+        return trees.prepareBuild(partition);
     }
 
     @Override

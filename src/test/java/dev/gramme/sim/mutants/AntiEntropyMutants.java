@@ -235,8 +235,8 @@ public final class AntiEntropyMutants {
         }
 
         @Override
-        public void build(int partition) {
-            merkleTrees.build(partition);
+        public Runnable prepareBuild(int partition) {
+            return merkleTrees.prepareBuild(partition);
         }
 
         @Override

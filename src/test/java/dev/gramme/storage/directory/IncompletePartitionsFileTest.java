@@ -287,7 +287,7 @@ class IncompletePartitionsFileTest {
         markAllComplete(storage);
         persistNow(storage, set(1, state(1, "one")), set(1 + PARTITIONS, state(2, "two")));
         assertTrue(storage.checkpoint());
-        storage.merkleTrees().build(1);
+        storage.merkleTrees().prepareBuild(1).run();
         assertTrue(storage.merkleTrees().isReady(1));
         // A failure closes the file, and it is missing when it is opened again.
         persistNow(storage, set(1, state(3, "three")));

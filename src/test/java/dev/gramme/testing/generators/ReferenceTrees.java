@@ -42,8 +42,8 @@ public final class ReferenceTrees implements MerkleTrees {
     }
 
     @Override
-    public void build(int partition) {
-        // Trees are computed when they are read.
+    public Runnable prepareBuild(int partition) {
+        return () -> {}; // Trees are computed when they are read.
     }
 
     @Override
