@@ -144,6 +144,7 @@ public final class ClusterConverges {
         for (int partition = 0; partition < settled.partitions(); partition++) {
             List<NodeId> owners = new ArrayList<>(settled.owners(partition));
             owners.removeAll(cluster.pool().destroyed());
+            owners.removeIf(owner -> isBeingEvicted(owner, settled));
             if (owners.isEmpty()) {
                 continue;
             }
@@ -166,6 +167,13 @@ public final class ClusterConverges {
                 }
             }
         }
+    }
+
+    /** A dead member can stall an eviction. The evicted member serves nobody meanwhile, even if it is back. */
+    private boolean isBeingEvicted(NodeId owner, Ring settled) {
+        return cluster.node(owner).process() instanceof NodeProcess process
+                && process.topology().settled().hash() == settled.hash()
+                && !process.topology().serves(owner);
     }
 
     /**
