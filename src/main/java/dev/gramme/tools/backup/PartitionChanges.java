@@ -10,7 +10,6 @@ import dev.gramme.tools.backup.chain.ChainWriter;
 import dev.gramme.tools.backup.source.BackupSource;
 import dev.gramme.tools.backup.source.UnavailableException;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
@@ -87,28 +86,15 @@ final class PartitionChanges {
     private List<KeyFilter> filters(OwnersMerge owners, Increment increment) throws UnavailableException, IOException {
         if (index.bytes() >= LEAST_BYTES_FOR_DIGESTS) {
             long mostLookups = Math.min(MAX_LOOKUPS, index.bytes() / LOOKUP_BYTES);
-            List<Long> changed = new ArrayList<>();
             owners.read(KeyFilter.Kind.ALL, owner -> owner.digests(partition, leaves), replicas -> {
-                long token = replicas.getFirst().key().token().high();
-                if (!increment.keepIfUnchanged(replicas) && (changed.isEmpty() || changed.getLast() != token)) {
-                    changed.add(token);
-                }
-                return changed.size() <= mostLookups;
+                increment.compare(replicas);
+                return increment.changedTokenCount() <= mostLookups;
             });
-            if (changed.size() <= mostLookups) {
-                return inBatches(changed);
+            if (increment.changedTokenCount() <= mostLookups) {
+                return increment.changedKeys();
             }
             increment.forgetDigests();
         }
         return leaves.isEmpty() ? List.of(KeyFilter.Kind.PLAIN, KeyFilter.Kind.RECORDS) : List.of(KeyFilter.Kind.ALL);
-    }
-
-    private static List<KeyFilter> inBatches(List<Long> tokens) {
-        List<KeyFilter> batches = new ArrayList<>();
-        for (int from = 0; from < tokens.size(); from += KeyFilter.MAX_TOKENS) {
-            batches.add(
-                    new KeyFilter.Tokens(tokens.subList(from, Math.min(tokens.size(), from + KeyFilter.MAX_TOKENS))));
-        }
-        return batches;
     }
 }

@@ -108,17 +108,8 @@ final class SimIncrement {
 
     private void compareDigests(Consumer<List<KeyFilter>> then) {
         readCopies(BackupSection.DIGESTS, KeyFilter.Kind.ALL, keys -> {
-            List<Long> tokens = keys.stream()
-                    .filter(copies -> !increment.keepIfUnchanged(copies))
-                    .map(copies -> copies.getFirst().key().token().high())
-                    .distinct()
-                    .toList();
-            List<KeyFilter> batches = new ArrayList<>();
-            for (int from = 0; from < tokens.size(); from += KeyFilter.MAX_TOKENS) {
-                batches.add(new KeyFilter.Tokens(
-                        tokens.subList(from, Math.min(tokens.size(), from + KeyFilter.MAX_TOKENS))));
-            }
-            then.accept(batches);
+            keys.forEach(increment::compare);
+            then.accept(increment.changedKeys());
         });
     }
 

@@ -2,15 +2,18 @@ package dev.gramme.protocol.backup.chain;
 
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.backup.KeyFilter;
 import dev.gramme.protocol.backup.restore.StateKind;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 
 /**
  * Computes the next file of a chain. The backup shows it every key in the leaves that may have changed, with its
@@ -33,6 +36,12 @@ public final class Increment {
     private final Map<StateKind, IndexChanges> piece = new LinkedHashMap<>();
     private int changesInPiece;
 
+    /** The first 64 bits of each, as a {@link KeyFilter} has them. */
+    private final List<Long> changedTokens = new ArrayList<>();
+
+    /** The kept states of the token that was compared last. A key shares its token with its lock. */
+    private final List<Message.KeyState> keptOfToken = new ArrayList<>();
+
     /**
      * @param before the states of the chain so far. Those that turn up are ticked off in it, and nothing else changes,
      *     so it can be used for another attempt
@@ -44,11 +53,38 @@ public final class Increment {
         before.clearTicks();
     }
 
-    /** Keeps the chain's state of a key if all its copies have that digest. Otherwise the state must be offered. */
-    public boolean keepIfUnchanged(List<Message.KeyState> replicas) {
+    /**
+     * Takes the digests of a key's copies, in the order of the ring, and keeps the chain's state if they all match it.
+     * Otherwise all keys with its token must be {@linkplain #changedKeys fetched} and offered. None of those is kept,
+     * because it may change before the fetch, and the chain would then have both states.
+     */
+    public void compare(List<Message.KeyState> replicas) {
         Message.KeyState first = replicas.getFirst();
-        return replicas.stream().allMatch(replica -> replica.digest() == first.digest())
-                && before.tickOff(first, partitions);
+        long token = first.key().token().high();
+        if (!changedTokens.isEmpty() && changedTokens.getLast() == token) {
+            return;
+        }
+        keptOfToken.removeIf(kept -> kept.key().token().high() != token);
+        if (replicas.stream().allMatch(replica -> replica.digest() == first.digest())
+                && before.tickOff(first, partitions)) {
+            keptOfToken.add(first);
+        } else {
+            changedTokens.add(token);
+            keptOfToken.forEach(kept -> before.clearTick(kept, partitions));
+        }
+    }
+
+    /** The number of lookups that {@link #changedKeys} takes. */
+    public int changedTokenCount() {
+        return changedTokens.size();
+    }
+
+    /** Returns the filters that together cover the keys which {@link #compare} has not kept. */
+    public List<KeyFilter> changedKeys() {
+        return changedTokens.stream()
+                .gather(Gatherers.windowFixed(KeyFilter.MAX_TOKENS))
+                .<KeyFilter>map(KeyFilter.Tokens::new)
+                .toList();
     }
 
     /** Merges the states of a key, as anti-entropy would. */
@@ -74,7 +110,7 @@ public final class Increment {
     }
 
     /**
-     * Undoes {@link #keepIfUnchanged}. The digests have shown too many changed keys to fetch one by one, so the backup
+     * Undoes {@link #compare}. The digests have shown too many changed keys to fetch one by one, so the backup
      * reads all states after all. A key may have changed since its digest was read, and with its tick the old state
      * would stay in the chain beside the new one.
      */

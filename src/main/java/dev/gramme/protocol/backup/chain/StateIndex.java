@@ -176,6 +176,12 @@ public final class StateIndex {
         return true;
     }
 
+    void clearTick(Message.KeyState keyState, int partitions) {
+        int leaf = MerkleTree.leafOf(keyState.key().token(), partitions);
+        int at = find(leaf, hashOf(keyState));
+        setDetail(leaf, at, detail(leaf, at) & ~TICKED);
+    }
+
     void clearTicks() {
         for (int leaf = 0; leaf < MerkleTree.LEAVES; leaf++) {
             for (int at = 0; at < sizes[leaf]; at++) {
