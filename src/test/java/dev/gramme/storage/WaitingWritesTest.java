@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Readers see a write that waits for room in the log. Nothing on the disk may rely on it until the log has it. */
 class WaitingWritesTest {
@@ -127,6 +128,27 @@ class WaitingWritesTest {
         crash();
         assertThat(read(storage, P)).isEqualTo(NEW);
         assertThat(storage.status().damage()).isEmpty();
+    }
+
+    /** A quarantine first flushes what it hides, and so needs the file that the checkpoint file still names. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_file_that_was_removed_on_a_full_disk_is_not_missed_by_a_quarantine_after_a_crash(boolean wasDeleted) {
+        Fixture.markAllComplete(storage);
+        persistNow(storage, set(P, OLD));
+        assertThat(storage.checkpoint()).isTrue();
+        persistNow(storage, wasDeleted ? new Mutation.DropPartition(P) : new Mutation.QuarantinePartition(P));
+        denyLog();
+        assertThat(storage.checkpoint()).isFalse();
+        assertThat(directory.resolve("partitions/0001.mv")).doesNotExist();
+        crash();
+
+        persistNow(storage, set(P, NEW), new Mutation.QuarantinePartition(P));
+        assertThat(storage.checkpoint()).isTrue();
+
+        assertThat(storage.status().damage()).isEmpty();
+        assertThat(Fixture.incomplete(storage)).isEmpty();
+        assertThat(read(storage, P)).isEqualTo(VersionSet.EMPTY);
     }
 
     @Test

@@ -376,10 +376,12 @@ public final class StateStore implements ReplicaStore {
         files.mayBePurged(p -> !promisedFence(p).isNone() || !purgedFence(p).isNone());
     }
 
-    /** Reports files that readers need and that are missing. Opens none. */
+    /** Reports the missing files that readers need, and forgets those of dropped partitions. Opens none. */
     public void reportMissingFiles() {
         for (int partition = 0; partition < memtables.length; partition++) {
-            if (!hidesFile(partition)) {
+            if (hidesFile(partition)) {
+                files.forgetIfRemoved(partition);
+            } else {
                 files.reportMissing(partition);
             }
         }

@@ -378,6 +378,16 @@ public final class PartitionFiles {
         }
     }
 
+    /**
+     * Call this for a partition that the replayed log has dropped. On a full disk, its file may have been removed while
+     * the checkpoint file still named it, and whoever opened it next would report a loss.
+     */
+    public void forgetIfRemoved(int partition) {
+        if (known.has(partition) && open.get(partition) == null && isMissing(context.partitionFile(partition))) {
+            known.forget(partition);
+        }
+    }
+
     private boolean isMissing(Path path) {
         if (!Files.notExists(path)) {
             return false;
