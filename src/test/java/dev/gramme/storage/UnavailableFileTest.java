@@ -35,6 +35,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,6 +126,29 @@ class UnavailableFileTest {
             disk.opening = file -> null;
             assertTrue(storage.checkpoint());
             assertEquals(VersionSet.EMPTY, read(storage, unknown));
+        }
+    }
+
+    /** Neither the memtables nor the log are large enough for a checkpoint, and clients are not quiet either. */
+    @Test
+    void a_partition_takes_new_keys_again_when_its_file_is_back_although_no_checkpoint_is_due() {
+        try (NodeStorage storage = NodeStorage.open(Fixture.segments(settings(directory), 8 << 20, 1 << 20), disk)) {
+            disk.opening = file -> file.equals("0004.mv") ? new AccessDeniedException(file) : null;
+            for (int i = 1; i <= 9; i++) {
+                persistNow(storage, set(4 + i * Fixture.PARTITIONS, state(1, "x".repeat(1 << 20))));
+            }
+            assertFalse(storage.checkpoint());
+            assertThrows(StoreBrokenException.class, () -> read(storage, 4));
+
+            disk.opening = file -> null;
+
+            await().pollInSameThread()
+                    .atMost(Duration.ofSeconds(30))
+                    .ignoreException(StoreBrokenException.class)
+                    .until(() -> {
+                        persistNow(storage, set(2, state(2, "x".repeat(10_000))));
+                        return read(storage, 4).isEmpty();
+                    });
         }
     }
 

@@ -249,7 +249,8 @@ public final class Checkpointer implements Runnable {
     /**
      * All files are due on request, when clients have been quiet for long enough, or when the last checkpoint of all
      * files is too old; the age limit is much lower while something {@linkplain #isAwaited waits} for one. Otherwise
-     * some files are due if the memtables or the log are large.
+     * some files are due if the memtables or the log are large, or if a partition refuses new keys: only a flush can
+     * show that its file is available again.
      */
     private Due due() {
         long unflushed = stores.unflushedBytes();
@@ -264,7 +265,9 @@ public final class Checkpointer implements Runnable {
                 || settings.mustWriteAll(waiting, Math.min(ageMillis, quiet.millis()))) {
             return Due.ALL;
         }
-        return settings.mustWriteSome(waiting) ? Due.SOME : Due.NOTHING;
+        boolean refusesKeys =
+                settings.mustRefuseNewKeys(stores.states().flusher().stuckBytes());
+        return settings.mustWriteSome(waiting) || refusesKeys ? Due.SOME : Due.NOTHING;
     }
 
     private boolean isAnythingWaiting() {

@@ -200,7 +200,7 @@ final class EngineRun {
                     .findFirst()
                     .ifPresent(what -> report("in partition " + partition + ", readers get wrong: " + what));
         } catch (UnreadableException failure) {
-            if (!engine.mayFailReads()) {
+            if (!engine.explains(failure)) {
                 report("partition " + partition + " can't be read: " + failure.getMessage());
             }
         }

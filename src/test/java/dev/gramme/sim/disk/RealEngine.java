@@ -1,6 +1,7 @@
 package dev.gramme.sim.disk;
 
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.storage.Fixture;
@@ -39,6 +40,8 @@ final class RealEngine implements AutoCloseable {
     private EngineLimits limits;
     private NodeStorage storage;
     private boolean isDoomed;
+    /** Whether a file was unavailable since the last complete checkpoint. */
+    private boolean mayHaveStuckMemtables;
 
     RealEngine(Path directory, int partitions, Durability durability, Randomness dice) {
         this.directory = directory;
@@ -109,7 +112,7 @@ final class RealEngine implements AutoCloseable {
         try {
             return switch (dice.below(5)) {
                 case 0, 1 -> Fixture.partialCheckpoint(storage);
-                case 2, 3 -> storage.checkpoint();
+                case 2, 3 -> checkpoint();
                 default -> {
                     Fixture.compact(storage);
                     yield false;
@@ -125,7 +128,14 @@ final class RealEngine implements AutoCloseable {
         }
     }
 
+    private boolean checkpoint() {
+        boolean isComplete = storage.checkpoint();
+        mayHaveStuckMemtables &= !isComplete || active.contains(EngineFault.UNAVAILABLE_FILES);
+        return isComplete;
+    }
+
     void begin(EngineFault fault, Predicate<String> isAffected) {
+        mayHaveStuckMemtables |= fault == EngineFault.UNAVAILABLE_FILES;
         active.add(fault);
         ofThisBoot.add(fault);
         fault.begin(disk, isAffected, dice);
@@ -151,6 +161,13 @@ final class RealEngine implements AutoCloseable {
                 || active.stream().anyMatch(EngineFault::failsReads)
                 || ofThisBoot.contains(EngineFault.READ_ERRORS)
                 || ofThisBoot.contains(EngineFault.FAILED_FSYNC);
+    }
+
+    /** Whether a fault explains the failure. A file may be back, but new keys are refused until it was flushed. */
+    boolean explains(UnreadableException failure) {
+        return mayFailReads()
+                || (mayHaveStuckMemtables
+                        && String.valueOf(failure.getMessage()).contains("takes no new keys"));
     }
 
     void losePowerAfter(int diskOperations) {
@@ -190,6 +207,7 @@ final class RealEngine implements AutoCloseable {
         activeFaults().forEach(this::end);
         ofThisBoot.clear();
         isDoomed = false;
+        mayHaveStuckMemtables = false;
         disk.left.set(Long.MAX_VALUE);
         if (end != End.KILL) {
             disk.failPower(directory);
