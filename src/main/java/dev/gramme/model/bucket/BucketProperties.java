@@ -215,6 +215,11 @@ public record BucketProperties(
         return tagged.isEmpty() ? null : BucketDrop.of(tagged);
     }
 
+    /** Returns the time of the last drop, which tells this bucket from earlier ones of its name; 0 if there was none. */
+    public long dropTime() {
+        return drop() instanceof BucketDrop drop ? drop.time() : 0;
+    }
+
     public boolean isBeingDropped() {
         return drop() instanceof BucketDrop drop && drop.phase() != BucketDrop.Phase.DONE;
     }

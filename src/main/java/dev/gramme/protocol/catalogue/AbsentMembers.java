@@ -32,11 +32,6 @@ public record AbsentMembers(List<NodeId> ids, ClusterView view) {
 
     /** @param before the bucket as the absent members know it */
     public Optional<Rejection> rejectionOfStrong(BucketProperties before) {
-        // An absent member would take the new bucket's locks for those of the dropped one, and end a committed
-        // transaction without its write.
-        if (before.drop() != null && !ids.isEmpty()) {
-            return Rejection.of("a bucket of this name was dropped, so all members must be up, also " + ids.getFirst());
-        }
         return rejectionOfPlainWrites(before);
     }
 

@@ -212,7 +212,7 @@ public final class DataPlane {
     private void dispatch(DataEvent event, EventContext context, PlaneEffects out) {
         if (!parts.ringAccess.admits(event, clusterState.view(), out)
                 || !parts.staleRequestGuard.admits(event, out)
-                || !DroppedBucketGuard.admits(self, event, clusterState, out)) {
+                || !DroppedBucketGuard.admits(event, clusterState, out)) {
             return;
         }
         switch (event) {

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.dataplane;
 
-import dev.gramme.model.bucket.BucketDrop;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
@@ -9,13 +8,10 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.drop.DroppedBuckets;
-import dev.gramme.protocol.strong.StrongKeyMachine;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -24,13 +20,13 @@ final class DroppedBucketGuard {
     private DroppedBucketGuard() {}
 
     /** Returns whether to handle the event. If not, it has been answered. */
-    static boolean admits(NodeId self, DataEvent event, ClusterState cluster, PlaneEffects out) {
+    static boolean admits(DataEvent event, ClusterState cluster, PlaneEffects out) {
         Catalogue catalogue = cluster.buckets();
         if (!catalogue.hasAny(Catalogue.Kind.ONCE_DROPPED) || !(event instanceof DataEvent.ClientRequest request)) {
             return true;
         }
-        if (request instanceof DataEvent.Put put && put.command().action() instanceof Action.Repeatable action) {
-            return admitsInternal(self, put, action, cluster, out);
+        if (request instanceof DataEvent.Put put && put.command().action() instanceof Action.Repeatable) {
+            return admitsInternal(put, cluster, out);
         }
         Optional<String> dropped = bucketsOf(request)
                 .filter(bucket -> DroppedBuckets.isBeingDropped(bucket, catalogue))
@@ -39,21 +35,18 @@ final class DroppedBucketGuard {
         return dropped.isEmpty();
     }
 
-    /** A transaction or a stream may outlive its strong bucket, whose name may even belong to another kind by now. */
-    private static boolean admitsInternal(
-            NodeId self, DataEvent.Put put, Action.Repeatable action, ClusterState cluster, PlaneEffects out) {
+    /**
+     * A transaction or a stream may outlive its strong bucket, whose name may belong to another kind by now. Or the name
+     * is strong again, and this node has yet to hear of that. So the command must neither act nor seem to succeed.
+     */
+    private static boolean admitsInternal(DataEvent.Put put, ClusterState cluster, PlaneEffects out) {
         Key key = put.command().key();
-        if (!(cluster.bucket(key.bucket()).drop() instanceof BucketDrop drop)
-                || cluster.policy(key) == ConflictPolicy.STRONG) {
+        if (cluster.bucket(key.bucket()).drop() == null || cluster.policy(key) == ConflictPolicy.STRONG) {
             return true;
         }
-        // The lock went with its key. The transaction must still end, and write its keys in other buckets. But
-        // while a crash could undo the drop, the lock may survive, and the transaction must keep its write.
         out.putDone(
                 put.request(),
-                action instanceof Action.Release && drop.phase() != BucketDrop.Phase.ANNOUNCED
-                        ? StrongKeyMachine.found(VersionSet.EMPTY, self, /* acks= */ 1)
-                        : new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket " + key.bucket() + " was dropped"));
+                new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket " + key.bucket() + " was dropped"));
         return false;
     }
 

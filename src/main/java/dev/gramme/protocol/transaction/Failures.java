@@ -25,6 +25,13 @@ final class Failures {
                         Failure.UNAVAILABLE, ((PutOutcome.Indeterminate) cause).detail(), mayHaveActed);
     }
 
+    static Transaction.Failed dropped(String bucket) {
+        return new Transaction.Failed(
+                Failure.UNAVAILABLE,
+                "the bucket " + bucket + " was dropped during the transaction",
+                /* mayHaveActed= */ false);
+    }
+
     /** The client's deadline has passed. */
     static Transaction.Failed late(String detail, boolean mayHaveActed) {
         return new Transaction.Failed(Failure.UNAVAILABLE, detail, mayHaveActed);

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The keys that a coordinator's current attempt has locked, and their values. Once all are locked, this class
@@ -140,6 +141,20 @@ final class LockedKeys {
     }
 
     /**
+     * Returns a bucket that has been dropped since the transaction began. The locks in it may be from before or after
+     * the drop, so a status could not tell whether their writes are still needed.
+     */
+    Optional<String> droppedBucket(Catalogue present) {
+        return inKeyOrder.stream()
+                .map(Transaction.Operation::key)
+                .filter(key -> bucketOf(key, buckets).isBeingDropped()
+                        || bucketOf(key, buckets).dropTime()
+                                != bucketOf(key, present).dropTime())
+                .map(Key::bucket)
+                .findFirst();
+    }
+
+    /**
      * Carries out each command on the value that its key has, by the same code as outside a transaction. If any command
      * fails, the status has no writes at all. Nothing is stored yet: the caller commits by writing the status.
      *
@@ -162,7 +177,7 @@ final class LockedKeys {
             if (writtenBytes <= Transaction.MAX_BYTES) {
                 Action.Release release = new Action.Release(key.lock, operation.writes() ? after : null);
                 writtenBytes += InternalClient.sizeBytes(release);
-                writes.add(new TransactionStatus.Release(operation.key(), release));
+                writes.add(new TransactionStatus.Release(operation.key(), release, bucket.dropTime()));
             }
         }
         boolean commits = new Transaction.Decided(outcomes).isCommitted();

@@ -190,6 +190,7 @@ final class TransactionClient {
         FanOut.all(
                 releases.stream()
                         .filter(release -> !released.contains(release.action().lock()))
+                        .filter(release -> !release.isLockDropped(node.buckets()))
                         .toList(),
                 release -> (long) InternalClient.sizeBytes(release.action()) + oldBytes.applyAsInt(release.key()),
                 (release, ended) -> send(release.key(), release.action(), Preconditions.NONE, time, outcome -> {

@@ -231,7 +231,9 @@ final class TransactionJob implements TransactionQueue.Entry, Locking.Listener {
     @Override
     public void allValuesKnown() {
         LockedKeys.Result result = keys.decide(attempt);
-        if (result.status().valueBytes() > Transaction.MAX_BYTES) {
+        if (keys.droppedBucket(node.buckets()).orElse(null) instanceof String bucket) {
+            abandon(Failures.dropped(bucket));
+        } else if (result.status().valueBytes() > Transaction.MAX_BYTES) {
             abandon(Failures.tooLarge("writes"));
         } else if (!memory.tryResize(keys.memoryBytes(result.status().valueBytes()))) {
             // Small updates have made far larger values than were reserved.

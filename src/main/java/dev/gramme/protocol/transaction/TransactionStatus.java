@@ -1,5 +1,7 @@
 package dev.gramme.protocol.transaction;
 
+import dev.gramme.model.bucket.BucketDrop;
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
@@ -7,6 +9,7 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
@@ -42,8 +45,29 @@ public record TransactionStatus(
         ENDED
     }
 
-    /** The command that unlocks one key and may write its new value. It names the lock by the lock's own dot. */
-    public record Release(Key key, Action.Release action) {
+    /**
+     * The command that unlocks one key and may write its new value. It names the lock by the lock's own dot.
+     *
+     * @param dropTime of the last drop of the key's bucket before the lock was taken; 0 for none. Only a later drop
+     *     makes the command unnecessary
+     */
+    public record Release(Key key, Action.Release action, long dropTime) {
+        public Release(Key key, Action.Release action) {
+            this(key, action, /* dropTime= */ 0);
+        }
+
+        /**
+         * Whether the lock has gone with its bucket, and no crash can undo that. If the name is strong again, the key's
+         * owners decide instead.
+         */
+        boolean isLockDropped(Catalogue catalogue) {
+            return catalogue.get(key.bucket()) instanceof BucketProperties bucket
+                    && bucket.policy() != ConflictPolicy.STRONG
+                    && bucket.drop() instanceof BucketDrop drop
+                    && drop.time() > dropTime
+                    && drop.phase() != BucketDrop.Phase.ANNOUNCED;
+        }
+
         static Release withoutWrite(Key key, Dot lock) {
             return new Release(key, new Action.Release(lock, /* content= */ null));
         }
@@ -141,6 +165,10 @@ public record TransactionStatus(
             CommandCodec.writeDot(FieldCodec.writeKey(out, release.key), release.action.lock());
             out.optional(release.action.content(), content -> StateCodec.writeContent(out, content));
         }
+        // The previous release does not know this part, and no bucket is dropped until the cluster version has risen.
+        if (releases.stream().anyMatch(release -> release.dropTime != 0)) {
+            releases.forEach(release -> out.int64(release.dropTime));
+        }
         // Only an ended status may expire: any other still decides what happens to its locks. 0 means never.
         return Content.value(out.toBytes(), "")
                 .withExpiry(state == State.ENDED ? Math.max(1, wallMillis + rememberedMillis) : 0);
@@ -167,6 +195,9 @@ public record TransactionStatus(
                 Dot lock = CommandCodec.readDot(in);
                 releases.add(new Release(
                         locked, new Action.Release(lock, in.flag("writes") ? StateCodec.readContent(in) : null)));
+            }
+            if (in.remaining() > 0) {
+                releases.replaceAll(each -> new Release(each.key, each.action, in.int64("the time of a drop")));
             }
             TransactionStatus status =
                     new TransactionStatus(stateOf(version.content()), digest, attempt, outcomes, releases);

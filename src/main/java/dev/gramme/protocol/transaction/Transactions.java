@@ -48,6 +48,8 @@ public final class Transactions {
     public interface Node {
         ClusterView view();
 
+        Catalogue buckets();
+
         Now now();
 
         /** Sends a message to another node. It may be lost. */

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.loops;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
@@ -103,6 +104,11 @@ public final class TransactionLoop implements TransactionCoordinator {
     }
 
     private final class ThisNode implements Transactions.Node {
+        @Override
+        public Catalogue buckets() {
+            return environment.buckets();
+        }
+
         @Override
         public ClusterView view() {
             return environment.view();

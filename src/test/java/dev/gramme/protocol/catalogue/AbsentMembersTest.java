@@ -2,7 +2,6 @@ package dev.gramme.protocol.catalogue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.model.bucket.BucketDrop;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.dataplane.MiniCluster;
@@ -16,14 +15,6 @@ class AbsentMembersTest {
     private AbsentMembers absent(int count, int replicas) {
         MiniCluster six = new MiniCluster(6, replicas);
         return new AbsentMembers(six.ring.owners(0).subList(0, count), six.view());
-    }
-
-    @Test
-    void a_dropped_name_becomes_strong_only_with_all_members() {
-        BucketProperties dropped = BucketDrop.begin(STRONG, 2);
-
-        assertThat(absent(0, 3).rejectionOfStrong(dropped)).isEmpty();
-        assertThat(absent(1, 3).rejectionOfStrong(dropped)).isPresent();
     }
 
     @Test

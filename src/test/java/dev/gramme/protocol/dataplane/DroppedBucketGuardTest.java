@@ -12,7 +12,6 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import org.junit.jupiter.api.Test;
@@ -36,15 +35,11 @@ class DroppedBucketGuardTest {
     }
 
     @Test
-    void a_transaction_gives_up_its_write_only_once_no_crash_can_undo_the_drop() {
-        BucketProperties announced = BucketDrop.begin(
-                BucketProperties.builder("bank")
-                        .policy(ConflictPolicy.STRONG)
-                        .time(1)
-                        .build(),
-                2);
+    void a_node_that_has_missed_that_a_dropped_name_is_strong_again_reports_no_release_as_done() {
+        BucketProperties announced =
+                BucketDrop.begin(BucketProperties.builder("bank").time(1).build(), 2);
+        BucketProperties free = announced.drop().next().next().next().next().in(announced);
 
-        assertThat(releaseIn(announced)).isInstanceOf(PutOutcome.Failed.class);
-        assertThat(releaseIn(announced.drop().next().in(announced))).isInstanceOf(PutOutcome.Written.class);
+        assertThat(releaseIn(free)).isInstanceOf(PutOutcome.Failed.class);
     }
 }

@@ -39,6 +39,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The transactions of five nodes, over one replica of each key. */
@@ -63,6 +64,7 @@ final class TransactionNodes {
     private final Timeline timeline = new Timeline();
     private final Map<NodeId, Member> members = new TreeMap<>();
     private final Map<Key, VersionSet> states = new TreeMap<>();
+    private final Map<NodeId, Catalogue> catalogues = new TreeMap<>();
     private long dots;
 
     TransactionNodes() {
@@ -72,12 +74,17 @@ final class TransactionNodes {
     /** Returns the list to which the answer will be added. */
     List<Transaction.Outcome> run(int node, Transaction transaction) {
         List<Transaction.Outcome> answers = new ArrayList<>();
-        at(node).run(transaction, Catalogue.EMPTY, answers::add);
+        at(node).run(transaction, members.get(new NodeId("n" + node)).buckets(), answers::add);
         return answers;
     }
 
     Transactions at(int node) {
         return members.get(new NodeId("n" + node)).transactions;
+    }
+
+    /** Makes this the only bucket with properties that the nodes know. */
+    void tell(BucketProperties bucket, int... nodes) {
+        IntStream.of(nodes).forEach(node -> catalogues.put(new NodeId("n" + node), Catalogue.EMPTY.with(bucket)));
     }
 
     void crash(int node) {
@@ -173,6 +180,11 @@ final class TransactionNodes {
                 return;
             }
             members.get(to).after(1, now -> members.get(to).transactions.received(id, message));
+        }
+
+        @Override
+        public Catalogue buckets() {
+            return catalogues.getOrDefault(id, Catalogue.EMPTY);
         }
 
         @Override

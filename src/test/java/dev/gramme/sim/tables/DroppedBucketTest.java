@@ -2,21 +2,14 @@ package dev.gramme.sim.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
-import dev.gramme.model.request.Preconditions;
-import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.model.version.Content;
-import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.drop.DroppedBuckets;
 import dev.gramme.protocol.message.Message;
@@ -129,6 +122,19 @@ class DroppedBucketTest {
     }
 
     @Test
+    void a_drop_that_only_a_minority_knows_removes_nothing() {
+        fill(ConflictPolicy.SIBLINGS);
+        List<Key> before = keysAt(first);
+        cluster.nodes().stream().filter(node -> node != first).forEach(SimNode::crash);
+
+        first.process().changeBuckets(request -> new ControlEvent.DropBucket(request, Bucket.DROPPED), answer -> {});
+        pass(3_000);
+
+        assertThat(DroppedBucket.knownTo(first).isBeingDropped()).isTrue();
+        assertThat(keysAt(first)).isNotEmpty().isEqualTo(before);
+    }
+
+    @Test
     void a_disk_from_before_the_drop_brings_nothing_back() {
         fill(ConflictPolicy.SIBLINGS);
         absent.stopAndCopyDisk();
@@ -165,21 +171,5 @@ class DroppedBucketTest {
 
             assertThat(cluster.mergedState(key).values()).isEmpty();
         }
-    }
-
-    @Test
-    void a_transaction_can_release_a_lock_that_went_with_its_bucket() {
-        fill(ConflictPolicy.STRONG);
-        Action release = new Action.Release(new Dot(1, 1), Content.value(Bytes.utf8("new"), "text/plain"));
-        PutCommand command = new PutCommand(
-                KEYS.getFirst(), CausalContext.EMPTY, 0, release, RequestOptions.DEFAULT, 0, Preconditions.NONE);
-
-        drop();
-        PutOutcome during = answer(then -> first.process().put(command, then));
-        awaitFreeName();
-        PutOutcome afterwards = answer(then -> first.process().put(command, then));
-
-        assertThat(List.of(during, afterwards)).hasOnlyElementsOfType(PutOutcome.Written.class);
-        assertThat(cluster.mergedState(KEYS.getFirst()).isEmpty()).isTrue();
     }
 }

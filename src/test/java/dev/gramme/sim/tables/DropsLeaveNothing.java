@@ -40,18 +40,14 @@ public final class DropsLeaveNothing {
         this.cluster = cluster;
     }
 
-    private static long lastDrop(BucketProperties known) {
-        return known.drop() instanceof BucketDrop drop ? drop.time() : 0;
-    }
-
     void written(Key key, Bytes value, BucketProperties before, BucketProperties after, long beganNanos) {
-        writes.put(value, new Write(key, lastDrop(before), lastDrop(after), beganNanos));
+        writes.put(value, new Write(key, before.dropTime(), after.dropTime(), beganNanos));
     }
 
     void read(NodeId node, Key key, VersionSet state, BucketProperties known) {
         for (Version value : state.values()) {
             if (writes.get(value.content().value()) instanceof Write write) {
-                boolean isRevived = write.beforeDrop() < lastDrop(known);
+                boolean isRevived = write.beforeDrop() < known.dropTime();
                 judge(
                         isRevived,
                         write,
@@ -108,7 +104,7 @@ public final class DropsLeaveNothing {
             keys.forEach(
                     key -> read(member.id(), key, member.stored().mergedState(key), DroppedBucket.knownTo(member)));
         }
-        long lastDrop = lastDrop(DroppedBucket.knownTo(members().getFirst()));
+        long lastDrop = DroppedBucket.knownTo(members().getFirst()).dropTime();
         writes.forEach((value, write) -> {
             if (write.afterDrop() == lastDrop) {
                 boolean isLost = cluster.mergedState(write.key()).values().isEmpty();

@@ -1,5 +1,6 @@
 package dev.gramme.sim.clients.strong;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -84,6 +85,11 @@ public final class UnreliableClient implements LocalClient, Transactions.Node {
     @Override
     public Knobs knobs() {
         return node.cluster().limits().knobs();
+    }
+
+    @Override
+    public Catalogue buckets() {
+        return Catalogue.of(node.buckets());
     }
 
     @Override
