@@ -56,6 +56,11 @@ final class BucketAcknowledgements {
         return savedVersion == version;
     }
 
+    /** Whether this node's disk has this version of the catalogue, or a later one. */
+    boolean hasSaved(long least) {
+        return savedVersion >= least;
+    }
+
     long version() {
         return version;
     }
@@ -67,7 +72,7 @@ final class BucketAcknowledgements {
 
     /** Whether the member's disk is known to have this version of the catalogue, or a later one. */
     boolean isSavedBy(NodeId member, NodeId self, long least) {
-        return (member.equals(self) ? savedVersion : confirmedVersions.getOrDefault(member, -1L)) >= least;
+        return member.equals(self) ? hasSaved(least) : confirmedVersions.getOrDefault(member, -1L) >= least;
     }
 
     /** Answers once the present catalogue is on a disk. */

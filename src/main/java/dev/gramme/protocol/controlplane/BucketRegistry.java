@@ -64,6 +64,9 @@ final class BucketRegistry {
 
     private long expiryCheckNanos;
 
+    /** The version of the catalogue in which drops were last forgotten. */
+    private long forgettingVersion;
+
     /** @param replicas returns the present N */
     BucketRegistry(
             IntSupplier replicas, Supplier<ClusterVersion> version, SortedMap<String, BucketProperties> persisted) {
@@ -148,7 +151,13 @@ final class BucketRegistry {
         List<BucketProperties> forgotten = table.forgetDropped();
         if (!forgotten.isEmpty()) {
             effects.add(new ControlEffect.PublishBuckets(acknowledgements.nextVersion(), table.catalogue(), forgotten));
+            forgettingVersion = acknowledgements.version();
         }
+    }
+
+    /** Whether a restart would bring back drops that {@link #forgetDrops} has removed. */
+    boolean isForgettingDrops() {
+        return !acknowledgements.hasSaved(forgettingVersion);
     }
 
     /** Takes the drops to their next phases ({@link DropPhases#advance}). Returns whether any was in progress. */

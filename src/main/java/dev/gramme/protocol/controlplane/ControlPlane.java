@@ -432,6 +432,9 @@ public final class ControlPlane {
             ring.membersChanged(new TreeMap<>(messages.swim().descriptors()));
         }
         publisher.publishPeers(messages, effects);
+        // This node is entering another cluster. With that ring and its old catalogue, a restart would spread its
+        // drops.
+        ring.holdWrites(buckets.isForgettingDrops());
         effects.addAll(ring.effects());
         messages.tables().push(now.nanos());
         effects.addAll(compareAccessKeys(messages, now));

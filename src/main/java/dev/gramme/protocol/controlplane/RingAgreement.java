@@ -72,6 +72,7 @@ public final class RingAgreement {
     private final RingOperations operations;
 
     private ClusterIdentity identity;
+    private boolean areWritesHeld;
     private SortedMap<NodeId, MemberDescriptor> descriptors = new TreeMap<>();
     /** The addresses of the other members, which are stored with the ring so that a restarted node finds them. */
     private SortedMap<NodeId, String> bridges;
@@ -421,6 +422,11 @@ public final class RingAgreement {
         advance();
     }
 
+    /** While writes are held, the ring on the disk stays as it is. */
+    void holdWrites(boolean areHeld) {
+        areWritesHeld = areHeld;
+    }
+
     void diskHasRoom() {
         persister.retryNow();
     }
@@ -473,7 +479,7 @@ public final class RingAgreement {
     public List<ControlEffect> effects() {
         List<ControlEffect> due = new ArrayList<>(observed);
         observed.clear();
-        ControlEffect write = persister.nextWrite(currentState());
+        ControlEffect write = areWritesHeld ? null : persister.nextWrite(currentState());
         if (write != null) {
             due.add(write);
         }

@@ -88,6 +88,7 @@ public final class ControlCluster {
         public SortedMap<NodeId, String> peers = new TreeMap<>();
         public boolean paused;
         public boolean isDiskFull;
+        boolean refusesBuckets;
         boolean dead;
         final boolean runsPreviousRelease = release.wireFormat() < VersionSettings.THIS_RELEASE.wireFormat();
 
@@ -390,7 +391,8 @@ public final class ControlCluster {
                 network.add(new Delivery(
                         millis + DISK_MILLIS,
                         process,
-                        new ControlEvent.BucketsSaved(buckets.version(), !process.isDiskFull)));
+                        new ControlEvent.BucketsSaved(
+                                buckets.version(), !process.isDiskFull && !process.refusesBuckets)));
             }
             case ControlEffect.PublishAccessKeys keys -> {
                 process.accessKeys = keys.accessKeys();

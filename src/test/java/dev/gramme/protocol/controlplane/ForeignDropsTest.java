@@ -86,4 +86,24 @@ class ForeignDropsTest {
 
         assertThatAllHaveTheBucket();
     }
+
+    @Test
+    void the_new_ring_is_saved_only_after_the_catalogue_without_the_drop() {
+        cluster.startAll();
+        createStrongBucket();
+        Process alone = dropAlone(4);
+        alone.refusesBuckets = true;
+
+        alone.handle(new ControlEvent.Administer(3, new ClusterCommand.Join(List.of(ControlCluster.address(1)))));
+        cluster.run(5_000);
+        assertThat(alone.savedTopology.table().settled().memberIds()).containsExactly(alone.id);
+
+        alone.refusesBuckets = false;
+        cluster.at(2)
+                .handle(new ControlEvent.SetBucket(
+                        4, BucketProperties.builder("other").build()));
+        cluster.run(5_000);
+        assertThat(alone.savedTopology.table().settled().memberIds()).hasSize(3);
+        assertThatAllHaveTheBucket();
+    }
 }
