@@ -21,6 +21,8 @@ public record BackupList(
      * @param bytes the size of all its files, including those that it shares with other backups
      * @param complete whether nothing of it is known to be missing or damaged
      * @param damaged whether one of its files is gone, or was found damaged
+     * @param spared why {@code --keep} spares it: {@code collapse} if most values vanished around its time, or {@code
+     *     other-cluster}; null if it does not
      */
     public record Listed(
             String backup,
@@ -32,7 +34,13 @@ public record BackupList(
             boolean complete,
             boolean consistent,
             boolean damaged,
-            @Nullable String clusterId) {}
+            @Nullable String clusterId,
+            @Nullable String spared) {
+        public Listed sparedFor(String reason) {
+            return new Listed(
+                    backup, began, ended, scope, records, bytes, complete, consistent, damaged, clusterId, reason);
+        }
+    }
 
     /**
      * A cluster, as its last backup describes it.

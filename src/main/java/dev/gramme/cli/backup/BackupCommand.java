@@ -86,7 +86,8 @@ public final class BackupCommand extends ClientCommand {
             paramLabel = "TIME",
             converter = TimeSpan.class,
             description = "After a complete backup, remove those that are older than this, such as 7d. Deleted"
-                    + " and replaced values then leave the location within twice this time.")
+                    + " and replaced values then leave the location within about twice this time, or a week later if"
+                    + " most keys have vanished.")
     private @Nullable Duration keep;
 
     @Option(

@@ -7,11 +7,16 @@ import dev.gramme.api.backup.ClusterSetup;
 import dev.gramme.cli.TextTable;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
+import dev.gramme.protocol.backup.restore.Retention;
+import dev.gramme.tools.backup.BackupHistory;
+import dev.gramme.tools.backup.Pruning;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The output of {@code gramme backup --list}: the backups, and what one must know to found their cluster again. */
 final class BackupListText {
@@ -31,14 +36,31 @@ final class BackupListText {
         }
         list.unreadable().forEach(name -> table.row(name, "?", "?", "?", "?", "damaged"));
         return table
+                + Stream.of(Retention.Spared.values())
+                        .map(why -> spared(list, why))
+                        .collect(Collectors.joining())
                 + list.clusters().stream()
                         .flatMap(cluster -> describe(cluster).stream())
                         .map(line -> Printable.of(line) + "\n")
                         .collect(Collectors.joining())
-                + (list.oldestData() instanceof String time
-                        ? "\noldest data in this location: " + PointInTime.format(Instant.parse(time), ZoneOffset.UTC)
-                                + "\n"
-                        : "");
+                + (list.oldestData() instanceof String time ? oldestData(Instant.parse(time)) : "");
+    }
+
+    /** Rounds down, unlike the ends of backups, so that it never claims too much. */
+    private static String oldestData(Instant time) {
+        return "\noldest data in this location: "
+                + PointInTime.format(time.truncatedTo(ChronoUnit.SECONDS), ZoneOffset.UTC) + "\n";
+    }
+
+    private static String spared(BackupList list, Retention.Spared why) {
+        List<String> names = list.backups().stream()
+                .filter(each -> BackupHistory.nameOf(why).equals(each.spared()))
+                .map(BackupList.Listed::backup)
+                .toList();
+        return names.isEmpty()
+                ? ""
+                : "\n" + Units.count(names.size(), "backup") + " " + Pruning.describe(why) + ": "
+                        + Printable.of(names.getFirst() + (names.size() == 1 ? "" : " to " + names.getLast())) + "\n";
     }
 
     private static String state(BackupList.Listed backup) {

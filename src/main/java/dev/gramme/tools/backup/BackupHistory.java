@@ -35,6 +35,8 @@ public final class BackupHistory {
     /** If so many manifests do not fit the encryption key, the key is wrong. */
     private static final int KEY_WITNESSES = 5;
 
+    private record Described(Retention.Backup backup, BackupList.Listed listed) {}
+
     private final Archive archive;
     private final SortedMap<String, Instant> written;
     private final Set<String> damaged = new ConcurrentSkipListSet<>();
@@ -163,15 +165,23 @@ public final class BackupHistory {
         DataFiles files =
                 new DataFiles(stored.stream().map(Location.Entry::name).toList(), new DamageMarkers(location).files());
         SortedSet<Instant> dataTimes = new ConcurrentSkipListSet<>();
-        List<BackupList.Listed> all = readAll(manifest -> {
+        List<Described> described = readAll(manifest -> {
             for (BackupManifest.File file : manifest.files()) {
                 if (manifest.oldestData(file).isAfter(Instant.EPOCH)) {
                     dataTimes.add(manifest.oldestData(file));
                     OldBackups.namesIn(file).forEach(files::keep);
                 }
             }
-            return listed(manifest, manifest.isSound(files));
+            boolean isSound = manifest.isSound(files);
+            return new Described(manifest.describe(isSound), listed(manifest, isSound));
         });
+        Map<String, Retention.Spared> spared = Retention.reasonsToSpare(
+                described.stream().map(Described::backup).toList());
+        List<BackupList.Listed> all = described.stream()
+                .map(each -> spared.get(each.backup.name()) instanceof Retention.Spared why
+                        ? each.listed.sparedFor(nameOf(why))
+                        : each.listed)
+                .toList();
         // No manifest dates these: they are of 0.9, of an interrupted backup, or of a damaged or removed manifest.
         Set<String> undated = files.unneeded();
         stored.stream().filter(file -> undated.contains(file.name())).forEach(file -> dataTimes.add(file.modified()));
@@ -196,7 +206,16 @@ public final class BackupHistory {
                 manifest.isComplete() && isSound,
                 content.consistent(),
                 !isSound,
-                content.clusterId());
+                content.clusterId(),
+                /* spared= */ null);
+    }
+
+    /** Returns the reason as {@link BackupList.Listed#spared} has it. */
+    public static String nameOf(Retention.Spared why) {
+        return switch (why) {
+            case COLLAPSE -> "collapse";
+            case OTHER_CLUSTER -> "other-cluster";
+        };
     }
 
     private static BackupList.Source source(Manifest manifest) {

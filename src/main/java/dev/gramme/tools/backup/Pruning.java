@@ -88,23 +88,36 @@ public final class Pruning {
         all.removeIf(each -> each.name().compareTo(made.name()) >= 0);
         all.add(made.describe(made.isSound(files)));
         Retention.Decision decision = retention.judge(all, beingRead(made.name()));
-        if (!decision.beforeLoss().isEmpty()) {
-            String largest = all.reversed().stream()
-                    .filter(each -> decision.beforeLoss().contains(each.name()))
-                    .max(Comparator.comparingLong(each -> each.size().states()))
-                    .orElseThrow()
-                    .name();
-            System.err.println("gramme: warning: keeping "
-                    + Units.count(decision.beforeLoss().size(), "old backup")
-                    + " of another cluster, or from before or just after a loss of most keys." + " The largest is "
-                    + largest
-                    + ". If you no longer need them, back up once with --prune-lost");
+        for (Retention.Spared why : Retention.Spared.values()) {
+            warnOfSpared(
+                    why,
+                    all.stream()
+                            .filter(each -> decision.spared().get(each.name()) == why)
+                            .toList());
         }
         List<String> expired = new ArrayList<>(decision.expired());
         if (retention.acceptsLoss()) {
             expired.addAll(history.damaged());
         }
         return expired;
+    }
+
+    private static void warnOfSpared(Retention.Spared why, List<Retention.Backup> spared) {
+        spared.reversed().stream()
+                .max(Comparator.comparingLong(each -> each.size().states()))
+                .ifPresent(largest -> System.err.println("gramme: warning: keeping "
+                        + Units.count(spared.size(), "old backup") + " " + describe(why) + ". The largest is "
+                        + largest.name() + ". To remove them now, back up once with --prune-lost"));
+    }
+
+    /** Completes "these backups are", and says for how long they stay. */
+    public static String describe(Retention.Spared why) {
+        return switch (why) {
+            case COLLAPSE ->
+                "from before or just after a loss of most keys, which --keep spares for "
+                        + Retention.GRACE_AFTER_COLLAPSE.toDays() + " more days";
+            case OTHER_CLUSTER -> "of another cluster, which --keep spares for ever";
+        };
     }
 
     private static void keepFilesOf(BackupHistory kept, List<Location.Entry> listed, DataFiles files)

@@ -2,6 +2,7 @@ package dev.gramme.tools.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.cli.Terminal;
 import dev.gramme.protocol.backup.restore.Retention;
 import dev.gramme.tools.location.Archive;
 import dev.gramme.tools.location.Location;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,5 +81,24 @@ class OldestDataTest {
         node.put("other");
 
         assertThat(fileOf(backUp(Duration.ZERO))).endsWith("-full.gb").isNotEqualTo(fileOf(first));
+    }
+
+    @Test
+    void the_list_names_the_oldest_data_and_the_backups_that_a_mass_delete_keeps() throws Exception {
+        String oldest = "oldest data in this location: "
+                + first.content().began().substring(0, 19).replace('T', ' ');
+        assertThat(list()).contains(oldest).doesNotContain("spares");
+
+        IntStream.range(0, 15).forEach(number -> node.forget("key" + number));
+        backUp(WEEK);
+
+        assertThat(list()).contains(oldest, "which --keep spares for 7 more days: " + first.name() + "\n");
+        assertThat(list("--json")).containsOnlyOnce("collapse");
+    }
+
+    private String list(String... flags) {
+        return Terminal.run(Stream.concat(Stream.of("backup", "--list", "--to", directory.toString()), Stream.of(flags))
+                        .toArray(String[]::new))
+                .out();
     }
 }

@@ -4,8 +4,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +18,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param age how long backups stay
  * @param minimum how many good backups stay, however old they are
- * @param acceptsLoss whether backups from {@linkplain Backup#isBeforeLossIn before a loss} expire too
+ * @param acceptsLoss whether those that would be {@linkplain Spared spared} expire like all others
  */
 public record Retention(Duration age, int minimum, boolean acceptsLoss) {
+    /**
+     * Most values may have vanished by mistake, and somebody needs time to notice. But they may also have been deleted
+     * on purpose, and then they must leave the backups too.
+     */
+    public static final Duration GRACE_AFTER_COLLAPSE = Duration.ofDays(7);
+
     /** With fewer keys, only the loss of all of them is a collapse. */
     private static final int LEAST_KEYS_TO_HALVE = 10;
 
@@ -61,11 +71,6 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
             return clusterId != null && !clusterId.equals(later.clusterId);
         }
 
-        /** Whether the later backup is of another cluster, or has less than half as many values. */
-        public boolean isBeforeLossIn(Backup later) {
-            return isOfOtherClusterThan(later) || size.hasCollapsedTo(later.size);
-        }
-
         /** A backup of all members can stand in for one of any single node, but not the other way round. */
         private boolean isAsGoodAs(Backup other) {
             return (scope.equals(other.scope) || isOfAllMembers)
@@ -75,8 +80,16 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
         }
     }
 
-    /** @param beforeLoss the backups that are old enough, but stay because they may have data that was lost */
-    public record Decision(List<String> expired, List<String> beforeLoss) {}
+    /** Why a backup may have data that was lost, and so stays longer than others. */
+    public enum Spared {
+        /** It is from before, or just after, most values vanished. It stays for {@link #GRACE_AFTER_COLLAPSE} more. */
+        COLLAPSE,
+        /** No delete leads to another cluster, so it stays until an operator accepts the loss. */
+        OTHER_CLUSTER
+    }
+
+    /** @param spared the backups that are old enough, but stay */
+    public record Decision(List<String> expired, SortedMap<String, Spared> spared) {}
 
     /**
      * A backup expires if both clocks find it too old, enough good ones follow it, and one of these is at least as
@@ -86,31 +99,52 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
      */
     public Decision judge(List<Backup> all, Set<String> beingRead) {
         List<String> expired = new ArrayList<>();
-        List<String> beforeLoss = new ArrayList<>();
+        SortedMap<String, Spared> spared = new TreeMap<>();
         Backup newest = all.getLast();
-        Set<String> aroundCollapses = aroundCollapses(all);
+        Map<String, Spared> reasons = acceptsLoss ? Map.of() : reasonsToSpare(all);
         for (int i = 0; i < all.size(); i++) {
             Backup backup = all.get(i);
-            if (!isOld(backup, newest) || beingRead.contains(backup.name)) {
+            if (!isOlderThan(age, backup, newest) || beingRead.contains(backup.name)) {
                 continue;
             }
-            List<Backup> successors = all.subList(i + 1, all.size()).stream()
-                    .filter(later -> later.isGood && (later.scope.equals(backup.scope) || later.isOfAllMembers))
-                    .toList();
-            if (successors.isEmpty()) {
-                continue;
-            }
-            if (!acceptsLoss
-                    && (backup.isOfOtherClusterThan(newest)
-                            || backup.isBeforeLossIn(successors.getLast())
-                            || aroundCollapses.contains(backup.name))) {
-                beforeLoss.add(backup.name);
+            List<Backup> successors = successors(all, i).toList();
+            if (reasons.get(backup.name) instanceof Spared why
+                    && (why == Spared.OTHER_CLUSTER || !isOlderThan(age.plus(GRACE_AFTER_COLLAPSE), backup, newest))) {
+                spared.put(backup.name, why);
             } else if (successors.size() >= minimum
                     && successors.stream().anyMatch(later -> later.isAsGoodAs(backup))) {
                 expired.add(backup.name);
             }
         }
-        return new Decision(expired, beforeLoss);
+        return new Decision(expired, spared);
+    }
+
+    /**
+     * Returns the backups that are spared once they are old, by their names.
+     *
+     * @param all the oldest first
+     */
+    public static Map<String, Spared> reasonsToSpare(List<Backup> all) {
+        Map<String, Spared> reasons = new TreeMap<>();
+        Set<String> aroundCollapses = aroundCollapses(all);
+        for (int i = 0; i < all.size(); i++) {
+            Backup backup = all.get(i);
+            if (!(successors(all, i).findFirst().orElse(null) instanceof Backup last)) {
+                continue;
+            }
+            if (backup.isOfOtherClusterThan(all.getLast()) || backup.isOfOtherClusterThan(last)) {
+                reasons.put(backup.name, Spared.OTHER_CLUSTER);
+            } else if (backup.size.hasCollapsedTo(last.size) || aroundCollapses.contains(backup.name)) {
+                reasons.put(backup.name, Spared.COLLAPSE);
+            }
+        }
+        return reasons;
+    }
+
+    /** Returns the good backups after the one at this index that cover its partitions, the newest first. */
+    private static Stream<Backup> successors(List<Backup> all, int index) {
+        return all.subList(index + 1, all.size()).reversed().stream()
+                .filter(later -> later.isGood && (later.scope.equals(all.get(index).scope) || later.isOfAllMembers));
     }
 
     /**
@@ -139,7 +173,7 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
     }
 
     /** Both clocks must agree, so that a single one that jumps ahead can't expire every backup. */
-    private boolean isOld(Backup backup, Backup newest) {
+    private static boolean isOlderThan(Duration age, Backup backup, Backup newest) {
         return backup.ended.plus(age).isBefore(newest.ended)
                 && backup.endedLocally.plus(age).isBefore(newest.endedLocally);
     }

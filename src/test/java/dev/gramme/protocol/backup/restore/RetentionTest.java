@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class RetentionTest {
     private int minimum = 1;
     private boolean acceptsLoss;
+    private Duration interval = Duration.ofSeconds(1);
 
     /**
      * The letters say that a backup is complete, of all members, a snapshot, empty, tiny, of one node, or of another
@@ -20,7 +21,7 @@ class RetentionTest {
     private List<String> expired(Set<String> beingRead, long cutoff, String... kinds) {
         List<Retention.Backup> all = new ArrayList<>();
         for (String kind : kinds) {
-            Instant time = Instant.ofEpochSecond(all.size());
+            Instant time = Instant.EPOCH.plus(interval.multipliedBy(all.size()));
             all.add(new Retention.Backup(
                     "b" + all.size(),
                     kind.contains("o") ? "other" : "own",
@@ -32,13 +33,13 @@ class RetentionTest {
                     kind.contains("s"),
                     new Retention.Size(100, kind.contains("e") ? 0L : kind.contains("t") ? 49L : 100L)));
         }
-        return new Retention(Duration.ofSeconds(kinds.length - 1 - cutoff), minimum, acceptsLoss)
+        return new Retention(interval.multipliedBy(kinds.length - 1 - cutoff), minimum, acceptsLoss)
                 .judge(all, beingRead)
                 .expired();
     }
 
     @Test
-    void backups_from_before_a_loss_stay_until_it_is_accepted() {
+    void backups_from_before_a_loss_stay_unless_it_is_accepted() {
         assertThat(expired(Set.of(), 99, "cao", "cao", "ca", "ca")).containsExactly("b2");
         assertThat(expired(Set.of(), 99, "ca", "ca", "cat", "cat", "cat")).containsExactly("b3");
         acceptsLoss = true;
@@ -85,5 +86,14 @@ class RetentionTest {
     @Test
     void a_queue_that_is_often_empty_keeps_only_its_last_collapse() {
         assertThat(expired(Set.of(), 99, "ca", "cae", "ca", "cae", "ca")).containsExactly("b0", "b1");
+    }
+
+    @Test
+    void a_collapse_spares_backups_for_one_more_week_and_another_cluster_for_ever() {
+        interval = Duration.ofDays(3);
+        assertThat(expired(Set.of(), 2, "ca", "ca", "cae", "cae")).isEmpty();
+        assertThat(expired(Set.of(), 3, "ca", "ca", "cae", "cae", "cae")).containsExactly("b0");
+        assertThat(expired(Set.of(), 4, "cao", "ca", "cae", "cae", "cae", "cae"))
+                .containsExactly("b1", "b3");
     }
 }
