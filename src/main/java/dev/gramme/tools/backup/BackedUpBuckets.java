@@ -16,16 +16,18 @@ import dev.gramme.tools.rest.RestClient;
 import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the buckets and tables for a manifest from all members, because any one of them may have been cut off. */
@@ -38,6 +40,9 @@ final class BackedUpBuckets {
 
     /** By bucket, the last drop that was done before the copy began; null before the first answers. */
     private @Nullable Map<String, String> dropsAtStart;
+
+    private final SortedMap<String, Bucket> lateDrops = new TreeMap<>();
+    private boolean mayHaveMissedDrops;
 
     /** Fetches the times of the properties only if the members disagree. */
     void add(List<BackupSource> sources, Ring ring) {
@@ -80,16 +85,38 @@ final class BackedUpBuckets {
         throw new RestClient.RequestFailedException(ProblemText.describe(answer), false);
     }
 
-    List<Bucket> list(Ring ring) {
-        return latest(ring).stream().map(this::withDropInProgress).toList();
+    /** Asks for the drops once more after the copy, from which a drop that began meanwhile has removed values. */
+    void addLateDrops(List<BackupSource> sources) {
+        int silent = 0;
+        for (BackupSource source : sources) {
+            try {
+                source.askOverview().buckets().stream()
+                        .filter(this::isDroppedSinceStart)
+                        .forEach(bucket -> lateDrops.put(bucket.bucket(), bucket));
+            } catch (RestClient.RequestFailedException away) {
+                silent++;
+            }
+        }
+        // Nothing is removed until most members know of the drop.
+        mayHaveMissedDrops = 2 * silent > sources.size();
     }
 
-    /** If a drop has ended during the backup, the files that were copied before may hold the dropped values. */
-    private Bucket withDropInProgress(Bucket bucket) {
-        if (!(bucket.dropped() instanceof String dropped)
-                || dropped.equals(Objects.requireNonNull(dropsAtStart).get(bucket.bucket()))) {
-            return bucket;
-        }
+    /** The files may hold any part of a bucket that was dropped during the backup, so it counts as being dropped. */
+    List<Bucket> list(Ring ring) {
+        return Stream.concat(
+                        latest(ring).stream().filter(bucket -> !lateDrops.containsKey(bucket.bucket())),
+                        lateDrops.values().stream())
+                .map(bucket -> isDroppedSinceStart(bucket) ? withDropInProgress(bucket) : bucket)
+                .toList();
+    }
+
+    private boolean isDroppedSinceStart(Bucket bucket) {
+        return bucket.dropped() instanceof String dropped
+                && !(Objects.requireNonNull(dropsAtStart).get(bucket.bucket()) instanceof String known
+                        && !Instant.parse(dropped).isAfter(Instant.parse(known)));
+    }
+
+    private static Bucket withDropInProgress(Bucket bucket) {
         Map<String, Object> fields = Json.fields(bucket);
         fields.put("dropping", true);
         return Json.fromFields(fields, Bucket.class);
@@ -115,11 +142,17 @@ final class BackedUpBuckets {
                 .toList();
     }
 
-    Optional<String> warning() {
-        return agree() || undated().isEmpty()
-                ? Optional.empty()
-                : Optional.of("the members disagree about buckets or tables, and "
-                        + undated().stream().map(BackupOverview::node).collect(Collectors.joining(", "))
-                        + " did not tell when theirs were changed. Check them after a restore");
+    List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        if (!agree() && !undated().isEmpty()) {
+            warnings.add("the members disagree about buckets or tables, and "
+                    + undated().stream().map(BackupOverview::node).collect(Collectors.joining(", "))
+                    + " did not tell when theirs were changed. Check them after a restore");
+        }
+        if (mayHaveMissedDrops) {
+            warnings.add("most members did not answer after the copy. If a bucket was dropped during the backup, a"
+                    + " restore may bring back a part of it");
+        }
+        return warnings;
     }
 }

@@ -154,6 +154,7 @@ public final class BackupJob {
                 : Optional.empty();
         ParallelBackup backup = ofSnapshot.isPresent() ? ofSnapshot.get() : copy(previous);
         line.end(backup.progress());
+        buckets.addLateDrops(members.sources());
         if (!archive.location().sync(DataFiles.FOLDER)) {
             System.err.println("gramme: warning: the file system of " + archive + " can't fsync directories."
                     + " If its machine loses power in the next minute, back up again");
@@ -460,7 +461,7 @@ public final class BackupJob {
 
     private List<String> warnings(ParallelBackup backup) {
         List<String> warnings = new ArrayList<>(backup.warnings());
-        buckets.warning().ifPresent(warnings::add);
+        warnings.addAll(buckets.warnings());
         warnings.addAll(warningsAboutUnreadNodes(backup));
         BitSet missing = backup.missing(wanted);
         if (!missing.isEmpty()) {

@@ -176,7 +176,7 @@ public final class RestoreJob {
         String failure = reads.run(settings.concurrency(), () -> line.show("reading back: " + reads.progress()));
         line.end("reading back: " + reads.progress());
         if (!isPlanUnchanged() && failure == null) {
-            failure = "a table was deleted or created during the restore";
+            failure = "a bucket was dropped, or a table deleted or created, during the restore";
         }
         if (failure != null) {
             throw new FailedException(failure + "\nRun the same command again");
@@ -242,7 +242,10 @@ public final class RestoreJob {
         }
         // The detours map each bucket of the backup to its new name, which is empty for all but the copied one.
         String newBucket = String.join("", plan.detours().values());
-        return manifest.cluster() + ", " + manifest.name() + ", " + scope.part() + " as " + newBucket;
+        // An earlier copy of this name may have been dropped, and the name given to a bucket that is none of ours.
+        Long droppedMillis = target.drops().beganMillis().get(newBucket);
+        return manifest.cluster() + ", " + manifest.name() + ", " + scope.part() + " as " + newBucket
+                + (droppedMillis == null ? "" : ", dropped " + droppedMillis);
     }
 
     private void write(ParallelRestore writes, RestoreProgress progress)

@@ -112,6 +112,7 @@ class ChangedPartitionTest {
                         "/v1/keys",
                         "/v1/cluster/members",
                         "/v1/backup?roots=true",
+                        "/v1/backup",
                         "/v1/backups/reports?overdueAfter=93600");
         assertThat(content()).isEqualTo(node.states);
     }

@@ -23,7 +23,7 @@ public record Drops(Map<String, Long> beganMillis, Set<String> inProgress, long 
      */
     Optional<String> obstacle(String bucket, Drops ofCluster, boolean returnsDeleted) {
         if (inProgress.contains(bucket)) {
-            return Optional.of("it was being dropped during the backup");
+            return Optional.of("it was being dropped during the backup. To get its values back, use an earlier one");
         }
         if (ofCluster.inProgress.contains(bucket)) {
             return Optional.of("it is being dropped. To get its values back, wait for that, and add --return-deleted");

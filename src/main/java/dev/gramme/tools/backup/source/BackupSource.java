@@ -133,7 +133,8 @@ public final class BackupSource {
         return owns.get(partition);
     }
 
-    private BackupOverview askOverview() {
+    /** Asks the node again, which does not change {@link #overview}. */
+    public BackupOverview askOverview() {
         return node.get("/v1/backup", BackupOverview.class);
     }
 
