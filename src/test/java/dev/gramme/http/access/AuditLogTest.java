@@ -101,6 +101,21 @@ class AuditLogTest {
     }
 
     @Test
+    void a_drop_names_its_bucket_and_its_key() throws Exception {
+        try (AuditLines lines = new AuditLines()) {
+            RawHttp.ask(
+                    server.url(),
+                    "DELETE",
+                    "/v1/buckets/carts",
+                    "Authorization: Bearer secret-of-admin-" + "x".repeat(32));
+
+            JsonObject line = new JsonObject(lines.next());
+            assertEquals("DELETE /v1/buckets/carts", line.getString("what"));
+            assertEquals("admin", line.getString("who"));
+        }
+    }
+
+    @Test
     void the_steps_of_a_snapshot_get_one_line() throws Exception {
         try (AuditLines lines = new AuditLines();
                 RawHttp client = new RawHttp(server.url())) {

@@ -23,6 +23,7 @@ import dev.gramme.protocol.replica.UnorderedWrites;
 import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.sim.clients.ForwardingClient;
 import dev.gramme.sim.cluster.Tampering;
+import dev.gramme.sim.history.Bucket;
 import java.util.List;
 import java.util.function.BiConsumer;
 
@@ -160,6 +161,30 @@ final class CatalogueMutants {
             return mutation instanceof Mutation.SetHint hint
                             && hint.key().bucket().equals(UnorderedWrites.BUCKET)
                     ? new Mutation.Barrier(hint.partition())
+                    : mutation;
+        }
+    }
+
+    /** A node confirms that it has swept a dropped bucket, but keeps its states. */
+    static final class SweepsNothing implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .map(effect -> effect instanceof DataEffect.Persist write
+                            ? new DataEffect.Persist(
+                                    write.writeId(),
+                                    write.mutations().stream()
+                                            .map(SweepsNothing::withoutRemoval)
+                                            .toList())
+                            : effect)
+                    .toList();
+        }
+
+        private static Mutation withoutRemoval(Mutation mutation) {
+            return mutation instanceof Mutation.Purge purge
+                            && purge.keys().stream()
+                                    .anyMatch(each -> each.key().bucket().equals(Bucket.DROPPED))
+                    ? new Mutation.Barrier(purge.partition())
                     : mutation;
         }
     }

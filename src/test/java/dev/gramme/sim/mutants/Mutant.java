@@ -71,6 +71,7 @@ import dev.gramme.sim.faults.pods.PodsFollowTheirSize;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.queries.PagesShowEachItemOnce;
 import dev.gramme.sim.scenario.Scenario;
+import dev.gramme.sim.tables.DropsLeaveNothing;
 import dev.gramme.sim.tables.LocalIndexesAreConsistent;
 import dev.gramme.sim.tables.NamesReachLiveTables;
 import dev.gramme.sim.tables.OnlyDueItemsVanish;
@@ -641,6 +642,10 @@ enum Mutant {
             "an emptied bucket becomes strong + FEW_PARTITIONS + RARE_TICKS + NO_BACKUPS",
             OnlyUnorderedWritesAreSaved.class,
             CatalogueMutants.ForgetsPreConsensusHistories::new),
+    DROPS_BUCKETS_WITHOUT_SWEEP(
+            "a bucket is dropped + FEW_PARTITIONS + RARE_TICKS + FEW_CLIENTS + NO_BACKUPS",
+            DropsLeaveNothing.class,
+            CatalogueMutants.SweepsNothing::new),
     DROPS_UNORDERED_WRITES(
             "a member misses new buckets", MissedBucketsKeepPromises.class, CatalogueMutants.DropsUnorderedWrites::new),
     FORGETS_SAVED_WRITES_AFTER_LOSS(
