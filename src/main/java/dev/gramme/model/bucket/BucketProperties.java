@@ -215,7 +215,7 @@ public record BucketProperties(
         return tagged.isEmpty() ? null : BucketDrop.of(tagged);
     }
 
-    /** Returns the time of the last drop, which tells this bucket from earlier ones of its name; 0 if there was none. */
+    /** Returns the time of the last drop, which tells this bucket from earlier ones of its name; 0 for none. */
     public long dropTime() {
         return drop() instanceof BucketDrop drop ? drop.time() : 0;
     }

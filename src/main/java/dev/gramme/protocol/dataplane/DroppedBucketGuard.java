@@ -36,8 +36,8 @@ final class DroppedBucketGuard {
     }
 
     /**
-     * A transaction or a stream may outlive its strong bucket, whose name may belong to another kind by now. Or the name
-     * is strong again, and this node has yet to hear of that. So the command must neither act nor seem to succeed.
+     * A transaction or a stream may outlive its strong bucket, whose name may belong to another kind by now. Or the
+     * name is strong again, and this node has yet to hear of that. So the command may neither act nor seem to succeed.
      */
     private static boolean admitsInternal(DataEvent.Put put, ClusterState cluster, PlaneEffects out) {
         Key key = put.command().key();

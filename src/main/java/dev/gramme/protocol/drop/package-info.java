@@ -33,9 +33,9 @@
  * <h2>Transactions and backups</h2>
  *
  * <p>A lock is removed with its key. Its release is left out, so a transaction that has committed still writes its keys
- * in other buckets, and ends. A node must not take a lock in a later bucket of that name for such a one, only because it
- * has missed that the name is strong again. So a transaction's status names each bucket's last drop, and only a later
- * drop excuses a write. A transaction that sees a drop before its decision is aborted.
+ * in other buckets, and ends. A node must not take a lock in a later bucket of that name for such a one, only because
+ * it has missed that the name is strong again. So a transaction's status names each bucket's last drop, and only a
+ * later drop excuses a write. A transaction that sees a drop before its decision is aborted.
  *
  * <p>The purge rounds are internal, and leave backups restorable. Instead, a backup names each bucket's last drop, and
  * a restore leaves out the buckets that were dropped since.
