@@ -166,7 +166,7 @@ public final class Simulation {
         traffic.beginRecreatingTables();
         faultInjector.begin();
         SteadyClient.begin(cluster);
-        advance(cluster.scenario().faultSeconds() * Timeline.SECOND);
+        traffic.runFor(cluster.scenario().faultSeconds() * Timeline.SECOND);
         if (awaited != null && reportsEarly(awaited)) {
             return;
         }

@@ -1,5 +1,6 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.backups.ConsistentBackups;
 import dev.gramme.sim.changes.StreamedBucket;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.ClusterConverges;
@@ -141,6 +142,11 @@ final class Traffic {
     /** Comes after the scripted faults, because it withholds changes of buckets too. */
     void beginRecreatingTables() {
         recreatedTables.begin();
+    }
+
+    /** Lets this much time pass. */
+    void runFor(long nanos) {
+        new ConsistentBackups(cluster, bank, cluster.timeline().nowNanos() + nanos).run();
     }
 
     void finish() {

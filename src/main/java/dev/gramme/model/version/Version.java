@@ -19,7 +19,7 @@ public record Version(Dot dot, long time, Content content, boolean contiguous) {
      * The most ranges beyond the vector in a writer's context, unless there are more siblings. A writer that never
      * reads would name all its own versions one by one, although each has replaced the one before.
      */
-    private static final int MAX_RANGES = 16;
+    public static final int MAX_RANGES = 16;
 
     private static final int REVISION_TICKS = 256;
 
@@ -99,7 +99,12 @@ public record Version(Dot dot, long time, Content content, boolean contiguous) {
      * @param state of the node that answers, after this write
      */
     public CausalContext writerContext(CausalContext seen, VersionSet state) {
-        return contiguous ? seen.withUpTo(dot) : seen.withDot(dot).withoutGaps(MAX_RANGES, state::hasReplaced);
+        return writerContext(seen, state, MAX_RANGES);
+    }
+
+    /** The same with another limit than {@link #MAX_RANGES}. */
+    public CausalContext writerContext(CausalContext seen, VersionSet state, int maxRanges) {
+        return contiguous ? seen.withUpTo(dot) : seen.withDot(dot).withoutGaps(maxRanges, state::hasReplaced);
     }
 
     /** The order of last-write-wins: by time, then by dot. */

@@ -25,6 +25,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.replica.WriteResult;
@@ -47,6 +48,8 @@ final class VersionWriter {
      */
     private static final WriteResult STRONG = new WriteResult.Refused(
             Failure.UNAVAILABLE, "this node has not heard yet that the bucket is strong: try again");
+
+    private static final Knob MAX_RANGES = new Knob("ranges in a writer's context", Version.MAX_RANGES, 1);
 
     private final PendingStateView stateView;
     private final HintWriter hints;
@@ -81,7 +84,7 @@ final class VersionWriter {
         // key no longer knows the first duplicate, the put below would write it again, so refuse.
         if (command.options().duplicate() == RequestOptions.Duplicate.REMINDER
                 && !isMerged
-                && retried(command, held(target)) == null) {
+                && retried(command, held(target), event) == null) {
             return new WriteResult.Refused(Failure.LATE_ATTEMPT, "the key has forgotten this write");
         }
         return switch (command.action()) {
@@ -111,7 +114,7 @@ final class VersionWriter {
                     Failure.IDEMPOTENCY_KEY_REUSED,
                     "the idempotency key was already used for a different write to " + key);
         }
-        NewState made = retried(command, before);
+        NewState made = retried(command, before, event);
         if (made == null) {
             Optional<Rejection> late = Optional.ofNullable(command.options().attempt())
                     .flatMap(attempt -> attempt.rejection(
@@ -244,11 +247,11 @@ final class VersionWriter {
     }
 
     /** Returns the present state, if it knows an earlier attempt of the same put; else null. */
-    private static @Nullable NewState retried(PutCommand command, VersionSet before) {
+    private static @Nullable NewState retried(PutCommand command, VersionSet before, EventContext event) {
         Bytes idempotencyKey = command.action().idempotencyKey();
         Version existing = before.find(idempotencyKey);
         if (existing != null) {
-            return stateWith(existing, command, before);
+            return stateWith(existing, command, before, event);
         }
         ReplacedWrite replaced = before.replaced().find(idempotencyKey);
         return replaced == null
@@ -279,11 +282,11 @@ final class VersionWriter {
                 .rememberingRecent(before, event.now().wallMillis())
                 .applyPolicy(bucket.policy())
                 .rememberingOverridden(version);
-        return stateWith(version, command, after);
+        return stateWith(version, command, after, event);
     }
 
-    private static NewState stateWith(Version version, PutCommand command, VersionSet after) {
-        CausalContext context = version.writerContext(command.seen(), after);
+    private static NewState stateWith(Version version, PutCommand command, VersionSet after, EventContext event) {
+        CausalContext context = version.writerContext(command.seen(), after, event.knob(MAX_RANGES));
         return new NewState(
                 after, version.dot(), version.time(), context, version.content().expiresMillis());
     }

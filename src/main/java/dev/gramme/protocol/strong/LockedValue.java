@@ -5,6 +5,8 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.Knob;
+import dev.gramme.protocol.core.Knobs;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -20,12 +22,15 @@ import java.util.TreeMap;
 public record LockedValue(Version version, int sizeBytes) {
     public static final int MAX_UNASKED_BYTES = 8 << 10;
 
+    private static final Knob UNASKED_BYTES =
+            new Knob("bytes of a value that comes with its lock", MAX_UNASKED_BYTES, 4);
+
     private static final String SIZE = "size";
 
-    static Content encode(Version current) {
+    static Content encode(Version current, Knobs knobs) {
         int size = current.content().value().size();
         // A tombstone is never left out, because the empty stand-in below would look like a value.
-        if (size <= MAX_UNASKED_BYTES || current.content().tombstone()) {
+        if (size <= knobs.of(UNASKED_BYTES) || current.content().tombstone()) {
             return Content.value(StateCodec.encode(Register.alone(current)), "");
         }
         Version empty = new Version(current.dot(), current.time(), Content.value(Bytes.EMPTY, ""));

@@ -193,7 +193,8 @@ final class StrongCommand extends Operation {
         if (proposer.refusalIfLost(request) instanceof PutOutcome.Failed lost) {
             return lost;
         }
-        return machine.carryOut(request.command(), dateMillis, answers);
+        return machine.carryOut(
+                request.command(), dateMillis, answers, event.cluster().knobs());
     }
 
     /** Whether the receiver of the answer may at once read other keys, as a listing does, and so need the disk. */

@@ -170,7 +170,7 @@ public final class StrongKeyMachine {
      * read or a lock.
      */
     public PutOutcome carryOut(KeyCommand command) {
-        return carryOut(command, wallMillis, new ProposedAnswers());
+        return carryOut(command, wallMillis, new ProposedAnswers(), Knobs.USUAL);
     }
 
     /**
@@ -180,12 +180,12 @@ public final class StrongKeyMachine {
      *     nothing, and counts as old
      * @param proposed receives the command's answer, and has those of its earlier proposals
      */
-    PutOutcome carryOut(KeyCommand command, long dateMillis, ProposedAnswers proposed) {
+    PutOutcome carryOut(KeyCommand command, long dateMillis, ProposedAnswers proposed, Knobs knobs) {
         // An earlier command of this proposal may have waited for longer than its value's time to live.
         deleteIfExpired();
         return switch (command) {
             case GetCommand get -> read();
-            case PutCommand put -> apply(put, dateMillis, proposed);
+            case PutCommand put -> apply(put, dateMillis, proposed, knobs);
         };
     }
 
@@ -194,7 +194,7 @@ public final class StrongKeyMachine {
         return outcomes.written(current, /* returnsValue= */ true);
     }
 
-    private PutOutcome apply(PutCommand command, long dateMillis, ProposedAnswers proposed) {
+    private PutOutcome apply(PutCommand command, long dateMillis, ProposedAnswers proposed, Knobs knobs) {
         if (requests.mayHaveForgotten(Math.abs(wallMillis - dateMillis))
                 && !isSafeWhenLate(command)
                 && requests.find(command, proposed) == null) {
@@ -214,7 +214,7 @@ public final class StrongKeyMachine {
             when command.key().bucket().equals(Catalogue.TRANSACTIONS) ->
                 restoreTransaction(versionOf(restore.state()));
             case Action.Restore restore -> restore(restore);
-            case Action.Lock asked -> lock(asked);
+            case Action.Lock asked -> lock(asked, knobs);
             case Action.Release release -> release(release, command.requestTime());
             case Action.Trim trim -> trim(trim);
         };
@@ -243,7 +243,7 @@ public final class StrongKeyMachine {
      * Locks the key for an attempt of a transaction, or repeats the answer if that attempt holds it already. The
      * outcome has the dot of the lock, and the current version as an encoded {@link LockedValue}.
      */
-    private PutOutcome lock(Action.Lock asked) {
+    private PutOutcome lock(Action.Lock asked, Knobs knobs) {
         // The release that writes the value must not fail, so a key without room for further changes refuses the lock.
         if (lock == null && unsent.isFull(current)) {
             return PutOutcome.UNSENT_CHANGES_FULL;
@@ -252,7 +252,7 @@ public final class StrongKeyMachine {
         } else if (!lock.attempt().equals(asked.attempt())) {
             return LOCKED;
         }
-        Content returnedValue = LockedValue.encode(current);
+        Content returnedValue = LockedValue.encode(current, knobs);
         itemBytes += returnedValue.value().size();
         return outcomes.written(new Version(lock.dot(), current.time(), returnedValue), /* returnsValue= */ true);
     }

@@ -23,6 +23,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import java.util.ArrayList;
@@ -118,12 +119,13 @@ class ReturnedItemsTest {
     private StrongKeyMachine afterTaking(Value work, ProposedAnswers answers) {
         StrongKeyMachine machine = machine(VersionSet.EMPTY);
         machine.carryOut(put("put", work));
-        machine.carryOut(TAKE.command(), cluster.wallMillis(), answers);
+        machine.carryOut(TAKE.command(), cluster.wallMillis(), answers, Knobs.USUAL);
         return machine;
     }
 
     private PutOutcome again(PutCommand command, StrongKeyMachine accepted, ProposedAnswers answers) {
-        return machine(accepted.proposal(new Ballot(1, 7, 1))).carryOut(command, cluster.wallMillis(), answers);
+        return machine(accepted.proposal(new Ballot(1, 7, 1)))
+                .carryOut(command, cluster.wallMillis(), answers, Knobs.USUAL);
     }
 
     @Test
@@ -153,7 +155,7 @@ class ReturnedItemsTest {
         PutCommand command = patch("patch", "x".repeat(300));
         ProposedAnswers own = new ProposedAnswers();
         StrongKeyMachine round = machine(VersionSet.EMPTY);
-        PutOutcome.Written first = (PutOutcome.Written) round.carryOut(command, cluster.wallMillis(), own);
+        PutOutcome.Written first = (PutOutcome.Written) round.carryOut(command, cluster.wallMillis(), own, Knobs.USUAL);
         round.carryOut(cluster.command(KEY, CausalContext.EMPTY, "later").withMode(Preconditions.NONE));
 
         assertThat(((PutOutcome.Written) again(command, round, own))
@@ -167,7 +169,7 @@ class ReturnedItemsTest {
         PutCommand command = patch("first", "a");
         ProposedAnswers own = new ProposedAnswers();
         StrongKeyMachine round = machine(VersionSet.EMPTY);
-        round.carryOut(command, cluster.wallMillis(), own);
+        round.carryOut(command, cluster.wallMillis(), own, Knobs.USUAL);
         for (int i = 1; i < Round.MAX_COMMANDS; i++) {
             round.carryOut(patch("later" + i, "b"));
         }

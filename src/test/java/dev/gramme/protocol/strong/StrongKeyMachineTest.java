@@ -34,6 +34,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.history.UnsentChanges;
 import dev.gramme.protocol.core.history.ValueChange;
 import dev.gramme.protocol.message.Message;
@@ -267,9 +268,10 @@ class StrongKeyMachineTest {
 
         assertInstanceOf(
                 PutOutcome.Indeterminate.class,
-                machine(25).carryOut(increment(1), START_MILLIS, new ProposedAnswers()));
+                machine(25).carryOut(increment(1), START_MILLIS, new ProposedAnswers(), Knobs.USUAL));
         assertInstanceOf(
-                PutOutcome.Written.class, machine(25).carryOut(increment(1_000), START_MILLIS, new ProposedAnswers()));
+                PutOutcome.Written.class,
+                machine(25).carryOut(increment(1_000), START_MILLIS, new ProposedAnswers(), Knobs.USUAL));
     }
 
     @Test
@@ -277,7 +279,8 @@ class StrongKeyMachineTest {
         round(0, 1, WINDOW.strongRequests() - 1);
 
         assertInstanceOf(
-                PutOutcome.Written.class, machine(25).carryOut(increment(1_000), START_MILLIS, new ProposedAnswers()));
+                PutOutcome.Written.class,
+                machine(25).carryOut(increment(1_000), START_MILLIS, new ProposedAnswers(), Knobs.USUAL));
     }
 
     @Test
@@ -359,7 +362,8 @@ class StrongKeyMachineTest {
         PutCommand delete = command(new Action.Put(Content.delete().withIdempotencyKey(Bytes.utf8("delete"))));
 
         assertInstanceOf(
-                PutOutcome.Indeterminate.class, machine(25).carryOut(delete, START_MILLIS, new ProposedAnswers()));
+                PutOutcome.Indeterminate.class,
+                machine(25).carryOut(delete, START_MILLIS, new ProposedAnswers(), Knobs.USUAL));
     }
 
     @Test

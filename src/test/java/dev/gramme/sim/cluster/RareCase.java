@@ -27,6 +27,7 @@ public enum RareCase {
     BACKUP_RESTORED_AFTER_PURGE,
     BACKUP_COMPLETE_WITHOUT_A_MEMBER,
     BACKUP_COMPLETE_DURING_RING_CHANGE,
+    SNAPSHOT_OF_TRANSACTIONS_ACCEPTED,
     /** A read found a corrupt state. */
     CORRUPT_RECORD_READ,
     /** The scrub found a corrupt state before any read did. */

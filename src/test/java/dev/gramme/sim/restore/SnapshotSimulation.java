@@ -12,17 +12,15 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.backup.BackupReply;
 import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.backup.snapshot.SnapshotAttempt;
 import dev.gramme.protocol.backup.snapshot.SnapshotReply;
 import dev.gramme.protocol.backup.snapshot.SnapshotStep;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.transaction.Transaction;
+import dev.gramme.sim.backups.SnapshotRequests;
 import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
-import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
@@ -33,8 +31,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -66,6 +62,7 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
     private final Flaw flaw;
     private final DrivenCluster driven;
     private final SimCluster cluster;
+    private final SnapshotRequests requests;
     private long snapshot;
     private int names;
     private boolean losesHolds;
@@ -76,6 +73,7 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
         this.flaw = flaw;
         this.driven = new DrivenCluster(SimCluster.withoutPurges(dice.fork("cluster"), 5), dice, this::pause);
         this.cluster = driven.cluster;
+        this.requests = new SnapshotRequests(cluster, this::pause);
     }
 
     static Result run(long seed, Flaw flaw) {
@@ -163,16 +161,8 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
     private boolean read(String owner, int partition, boolean isParticipant, SortedMap<Key, VersionSet> states) {
         BackupSection section =
                 isParticipant && flaw != Flaw.READS_CURRENT_STATES ? BackupSection.SNAPSHOT : BackupSection.STATES;
-        List<Message.KeyState> records = new ArrayList<>();
-        for (boolean isComplete = false; !isComplete; ) {
-            Key after = records.isEmpty() ? null : records.getLast().key();
-            Optional<BackupReply> reply =
-                    request(owner, (process, answer) -> process.backUp(partition, section, after, answer));
-            if (reply.isEmpty() || reply.get().status() != ReplicaStatus.OK) {
-                return false;
-            }
-            records.addAll(reply.get().page().keyStates());
-            isComplete = reply.get().page().complete();
+        if (!(requests.read(owner, partition, section).orElse(null) instanceof List<Message.KeyState> records)) {
+            return false;
         }
         (isParticipant || flaw == Flaw.TAKES_STRONG_KEYS_FROM_ALL
                         ? records
@@ -206,21 +196,7 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
     }
 
     private SnapshotReply send(String member, SnapshotStep step) {
-        return this.<SnapshotReply>request(
-                        member, (process, answer) -> process.snapshot(snapshot, step, maxBytes, answer))
-                .orElse(SnapshotReply.failed("silent"));
-    }
-
-    private <T> Optional<T> request(String member, BiConsumer<NodeProcess, Consumer<T>> request) {
-        SimNode node = cluster.node(new NodeId(member));
-        List<T> answers = new ArrayList<>();
-        if (node.process() instanceof NodeProcess process) {
-            node.run(process, () -> request.accept(process, answers::add));
-            for (int i = 0; i < 1_000 && answers.isEmpty() && node.process() == process; i++) {
-                pause(2);
-            }
-        }
-        return answers.stream().findFirst();
+        return requests.step(member, snapshot, step, maxBytes);
     }
 
     @Override

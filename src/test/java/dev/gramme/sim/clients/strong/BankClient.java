@@ -15,6 +15,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.strong.StrongKeyMachine;
 import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.sim.checks.NoLockIsLeft;
 import dev.gramme.sim.checks.TransactionsAreSerializable;
@@ -108,6 +110,22 @@ public final class BankClient {
                                 ? cluster.scenario().clients(5)
                                 : cluster.scenario().has(Feature.TRANSACTIONS) ? 2 : 0)
                 .forEach(client -> next());
+    }
+
+    public List<Key> accounts() {
+        return accounts;
+    }
+
+    /** Returns a check for the states of the accounts in a snapshot that begins now. */
+    public Consumer<SortedMap<Key, VersionSet>> beginAuditOfSnapshot() {
+        TransactionsAreSerializable.Operation audit = history.begin("a snapshot", List.of(), timeline.nowNanos());
+        return states -> history.audited(
+                audit,
+                states.values().stream()
+                        .map(state -> StrongKeyMachine.versionOf(state).content())
+                        .map(content -> Account.of(
+                                content.tombstone() ? "" : content.value().text()))
+                        .toList());
     }
 
     /** Begins nothing new from now on. */
