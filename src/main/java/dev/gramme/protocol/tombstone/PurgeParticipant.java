@@ -152,13 +152,21 @@ final class PurgeParticipant {
                 confirmed.add(i);
             }
         }
-        sender.send(from, confirmation(ask, bootId, List.copyOf(confirmed)));
+        sender.send(from, confirmation(ask, fenceFor(from, partition, event), bootId, List.copyOf(confirmed)));
     }
 
-    private PurgeReply.Keys confirmation(PurgeRequest.Ask ask, long bootId, List<Integer> keys) {
+    /**
+     * This disk may have missed a purge that the other owner in reach has promised and not carried out. A joining node
+     * therefore gets the highest fence that this one has heard of, as if it had asked that owner.
+     */
+    private PurgeFence fenceFor(NodeId asker, int partition, EventContext event) {
+        boolean isMember = event.cluster().view().topology().settled().members().containsKey(asker);
+        return isMember ? fences.fence(partition) : fences.forwardingFence(partition);
+    }
+
+    private PurgeReply.Keys confirmation(PurgeRequest.Ask ask, PurgeFence fence, long bootId, List<Integer> keys) {
         int partition = ask.partition();
-        return new PurgeReply.Keys(
-                ask.id(), ReplicaStatus.OK, fences.fence(partition), fences.purgedFence(partition), bootId, keys);
+        return new PurgeReply.Keys(ask.id(), ReplicaStatus.OK, fence, fences.purgedFence(partition), bootId, keys);
     }
 
     private static PurgeReply.Keys refusal(PurgeRequest.Ask ask, ReplicaStatus status) {

@@ -115,7 +115,7 @@
  *       then forwards the client's command, and another node makes a version from its own data.
  *   <li>An owner that has promised but not purged accepts the version and keeps it. It still has the tombstones.
  *   <li>A joining node has promised an owner's fence. n1 tells it none before it has heard from another owner, nor
- *       while it knows of a missed purge.
+ *       while it knows of a missed purge, and then tells it the highest that it has heard of.
  *   <li>If a second owner has missed the purge, both keep their data.
  *   <li>A fallback that has missed the purge would accept the version, and later drop it. So an owner that has not
  *       heard from another since its start lets a fallback coordinate while the others are down, and that hint stays.

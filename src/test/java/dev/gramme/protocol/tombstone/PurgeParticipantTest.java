@@ -113,6 +113,15 @@ class PurgeParticipantTest {
         assertEquals(PurgeFence.of(9), askAsJoiningNode(owner).fence());
     }
 
+    @Test
+    void a_restored_owner_tells_a_joining_node_the_fence_of_an_owner_that_has_promised_and_not_purged() {
+        store.holds = true;
+        PurgeFixture.Node owner = fixture.node(A, joining(RING));
+        owner.ownerAnswers(B, PurgeFence.of(9), PurgeFence.NONE);
+
+        assertEquals(PurgeFence.of(9), askAsJoiningNode(owner).fence(), "the third owner may have purged under it");
+    }
+
     private PurgeReply.Keys askAsJoiningNode(PurgeFixture.Node owner) {
         long ring = joining(RING).latest().hash();
         owner.purge.handle(D, new PurgeRequest.Ask(1, P, ring, List.of()), owner.event());
