@@ -160,6 +160,23 @@ public final class Notices implements OutboxConsumer {
                 : List.of();
     }
 
+    /**
+     * Adds deferred notices for keys that readers may have got from departing owners in an older state. Strong keys
+     * need none, because a majority has each of their writes.
+     */
+    public void announceAfterChange(int partition, List<Message.KeyState> own, EventContext event) {
+        DeliveryQueue.Additions added = queue.additions();
+        for (Message.KeyState each : own) {
+            if (each.state().register() == null && hasStreamOfKeys(each.key(), event)) {
+                added.add(
+                        partition,
+                        new Notice(each.key(), /* isDeferred= */ true).entry(),
+                        event.now().wallMillis());
+            }
+        }
+        added.persist(event.out());
+    }
+
     private List<Mutation> add(int partition, Key key, WriteId writeId, EventContext event) {
         Topology topology = event.cluster().view().topology();
         long wallMillis = event.now().wallMillis();

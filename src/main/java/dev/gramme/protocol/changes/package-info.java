@@ -46,7 +46,9 @@
  * notice would correct the event. So during such a ring change, the new ring's owners also keep a <em>deferred</em>
  * {@link Notice} of each change, and send it when the ring has settled and all reads ask them. A state that comes
  * from a second source counts as a change, because the first source has missed it. And a hint that ends because its
- * owner has departed causes a notice, which covers the changes in which a departing owner has no successor.
+ * owner has departed causes a notice, which covers the changes in which a departing owner has no successor. That hint
+ * may have been lost. So the new ring's owners also compare their keys with each such owner while they copy the
+ * partition, and keep a deferred notice for every key that differs.
  *
  * <h2>History</h2>
  *

@@ -12,6 +12,7 @@ import dev.gramme.protocol.filetransfer.FileSender;
 import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.hints.HintContext;
 import dev.gramme.protocol.hints.HintDelivery;
+import dev.gramme.protocol.transfer.DepartingSources;
 import dev.gramme.protocol.transfer.IncomingTransfers;
 import dev.gramme.protocol.transfer.PartitionCleanup;
 import dev.gramme.protocol.transfer.TransferSource;
@@ -67,6 +68,7 @@ final class PartitionHandoffs {
             LocalStores stores,
             Exchanges exchanges,
             FileTransfers fileTransfers,
+            DepartingSources.Listener streams,
             PendingRequests requests,
             BackgroundBudgets budgets) {
         NodeId self = settings.self();
@@ -84,6 +86,7 @@ final class PartitionHandoffs {
                         settings.pullsAtOnce(),
                         settings.pullPageBytes(),
                         stores,
+                        streams,
                         fileTransfers,
                         exchanges.trees(),
                         exchanges.initiator().lossCheck(),

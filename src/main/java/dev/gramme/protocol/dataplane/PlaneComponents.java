@@ -42,6 +42,7 @@ import dev.gramme.protocol.filetransfer.FileTransfers;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.index.IndexCheckTrigger;
 import dev.gramme.protocol.index.IndexUpkeep;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.outbox.Outbox;
 import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.DotSource;
@@ -207,8 +208,8 @@ final class PlaneComponents {
         this.fileTransfers = new FileTransfers(
                 self, stores, settings.pullPageBytes(), requests, purge::askForFencesNow, this::receivedAsFile);
         this.exchanges = Exchanges.of(settings, loopPartitions, stores, merkleTrees, fileTransfers, requests, budgets);
-        this.partitionHandoffs =
-                PartitionHandoffs.of(settings, loopPartitions, stores, exchanges, fileTransfers, requests, budgets);
+        this.partitionHandoffs = PartitionHandoffs.of(
+                settings, loopPartitions, stores, exchanges, fileTransfers, this::announceAgain, requests, budgets);
         this.partitionHandoffs.topologyChanged(topology);
         this.badSectors = new BadSectorRepair(self, loopPartitions, store.unreadableFiles(), requests);
         this.witness = new ReplicaWitness(self, store, incompletePartitions, budgets.of(BackgroundWork.EXCHANGES));
@@ -340,6 +341,10 @@ final class PlaneComponents {
                 .add(restoreOperation::tick, restoreOperation::isBusy)
                 .add(purge::tick, purge::isBusy)
                 .add(dropFencing::tick);
+    }
+
+    private void announceAgain(int partition, List<Message.KeyState> own, EventContext event) {
+        notices.announceAfterChange(partition, own, event);
     }
 
     /** A file transfer bypasses the log, so those who follow the writes have seen nothing of its keys. */

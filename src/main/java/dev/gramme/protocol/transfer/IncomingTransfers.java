@@ -41,6 +41,7 @@ public final class IncomingTransfers {
     private final int pullsAtOnce;
     private final int pageBytes;
     private final TransferStore transferStore;
+    private final DepartingSources departing;
     private final FileTransfers fileTransfers;
     private final TreeBuildQueue trees;
     private final LossCheck lossCheck;
@@ -67,6 +68,7 @@ public final class IncomingTransfers {
             int pullsOfNode,
             int pageBytes,
             TransferStore transferStore,
+            DepartingSources.Listener streams,
             FileTransfers fileTransfers,
             TreeBuildQueue trees,
             LossCheck lossCheck,
@@ -77,6 +79,7 @@ public final class IncomingTransfers {
         this.pullsAtOnce = loopPartitions.shareOf(pullsOfNode);
         this.pageBytes = pageBytes;
         this.transferStore = transferStore;
+        this.departing = new DepartingSources(transferStore, streams);
         this.fileTransfers = fileTransfers;
         this.trees = trees;
         this.lossCheck = lossCheck;
@@ -168,8 +171,8 @@ public final class IncomingTransfers {
                         topology.otherSources(partition, self),
                         topology.remainingOwners(partition, self),
                         topology.evictsOwnerOf(partition));
-                PartitionTransfer transfer =
-                        new PartitionTransfer(self, partition, id, selection, heldBefore.get(partition), transferStore);
+                PartitionTransfer transfer = new PartitionTransfer(
+                        self, partition, id, selection, heldBefore.get(partition), transferStore, departing);
                 active.put(partition, transfer);
                 // Only a new owner tries to fetch the whole file first. An owner that stays has most of the data.
                 if (topology.gains(self, partition)
@@ -217,7 +220,7 @@ public final class IncomingTransfers {
     }
 
     private void ask(PartitionTransfer transfer, EventContext event) {
-        boolean wantsLeaves = transfer.wantsLeaves();
+        boolean wantsLeaves = transfer.wantsLeaves(event);
         if (wantsLeaves && trees.mustWaitFor(transfer.partition)) {
             return;
         }

@@ -54,6 +54,7 @@ final class PartitionTransfer {
     private final Proposal.Id proposal;
     private final SourceSelection sources;
     private final TransferStore transferStore;
+    private final DepartingSources departing;
 
     /**
      * Identifies the latest loss of data in this node's partition when the transfer began, or began again;
@@ -66,6 +67,9 @@ final class PartitionTransfer {
 
     /** Whether the current page omits the leaves that this node has already. */
     private boolean skipsLeaves;
+
+    /** Whether the current page has all digests of a source that {@link DepartingSources} compares with. */
+    private boolean listsDepartingSource;
 
     /** The last key that is completely copied from the current source; null at its beginning. */
     private @Nullable Key after;
@@ -95,13 +99,13 @@ final class PartitionTransfer {
             Proposal.Id proposal,
             SourceSelection sources,
             boolean digestsFirst,
-            TransferStore transferStore) {
+            TransferStore transferStore,
+            DepartingSources departing) {
         this.self = self;
         this.partition = partition;
         this.proposal = proposal;
-
         this.sources = sources;
-
+        this.departing = departing;
         this.digestsFirst = digestsFirst;
         this.transferStore = transferStore;
         this.loss = transferStore.incompletePartitions().lossOf(partition);
@@ -165,8 +169,12 @@ final class PartitionTransfer {
     }
 
     /** Whether the next request should carry this node's Merkle leaves, so that the source can skip equal ones. */
-    boolean wantsLeaves() {
-        return digestsFirst && missing.isEmpty() && transferStore.isLarge(partition);
+    boolean wantsLeaves(EventContext event) {
+        return digestsFirst && missing.isEmpty() && transferStore.isLarge(partition) && !mustList(event);
+    }
+
+    private boolean mustList(EventContext event) {
+        return DepartingSources.mustList(source(), partition, event.cluster());
     }
 
     /**
@@ -177,6 +185,7 @@ final class PartitionTransfer {
     Message ask(long id, int pageBytes, List<Long> leaves, EventContext event) {
         step = Step.WAITING_FOR_SOURCE;
         skipsLeaves = !leaves.isEmpty();
+        listsDepartingSource = digestsFirst && missing.isEmpty() && mustList(event);
         return missing.isEmpty()
                 ? new Message.PullPartition(
                         id,
@@ -218,9 +227,9 @@ final class PartitionTransfer {
         }
         sources.answered();
         pendingWrites.addAll(writeIds);
-        if (skipsLeaves) {
-            // A skipped leaf may match only because of a write that is not durable yet. The log is ordered, so
-            // all such writes have ended when this barrier has.
+        if (skipsLeaves || listsDepartingSource) {
+            // A skipped leaf may match only because of a write that is not durable yet, and the notices for a departing
+            // source must survive a crash. The log is ordered, so all such writes have ended when this barrier has.
             pendingWrites.add(event.out().persist(List.of(new Mutation.Barrier(partition))));
         }
         step = Step.WAITING_FOR_DISK;
@@ -289,19 +298,31 @@ final class PartitionTransfer {
      * the writes to wait for; null if this node's store can't be read.
      */
     private @Nullable List<WriteId> accept(Message.StatesPage page, EventContext event) {
+        List<Message.KeyState> entries = page.entries();
+        Key end = entries.isEmpty() ? after : entries.getLast().key();
+        boolean isLast = page.complete();
+        if (listsDepartingSource) {
+            DepartingSources.Compared compared = departing.compare(partition, after, page, event);
+            if (compared == null) {
+                return null;
+            }
+            entries = compared.offers();
+            end = compared.end();
+            isLast = end == null;
+        }
         List<WriteId> writeIds;
         if (digestsFirst) {
-            StateComparison found = transferStore.compare(partition, page.entries());
+            StateComparison found = transferStore.compare(partition, entries);
             if (found == null) {
                 return null;
             }
             missing = found.keys();
             writeIds = found.pendingWrites();
         } else {
-            writeIds = transferStore.merge(partition, page.entries(), event);
+            writeIds = transferStore.merge(partition, entries, event);
         }
-        pageEnd = page.entries().isEmpty() ? after : page.entries().getLast().key();
-        lastPage = page.complete();
+        pageEnd = end;
+        lastPage = isLast;
         return writeIds;
     }
 

@@ -62,7 +62,9 @@ class DepartingOwnersTest {
         /** The new owners copy the writes from the owner that stays. The hints are lost. */
         COPIED_FROM_A_FURTHER_SOURCE,
         /** N falls to 1, and the owner that stays has the writes already. */
-        HINTED_FOR_FORMER_OWNERS
+        HINTED_FOR_FORMER_OWNERS,
+        /** The same, but the hints are lost. */
+        MISSING_AT_THE_SOURCES
     }
 
     @ParameterizedTest
@@ -141,7 +143,7 @@ class DepartingOwnersTest {
 
         private void changeRing() {
             List<ClusterCommand.Stage> stages = new ArrayList<>();
-            if (kind == Case.HINTED_FOR_FORMER_OWNERS) {
+            if (kind == Case.HINTED_FOR_FORMER_OWNERS || kind == Case.MISSING_AT_THE_SOURCES) {
                 stages.add(ClusterCommand.Stage.replicas(1));
             } else {
                 DEPARTING.forEach(
@@ -237,14 +239,15 @@ class DepartingOwnersTest {
         }
 
         private boolean isCoveredByRule(Event cause, List<Mutation> logEntry) {
+            boolean isTransfer = cause instanceof DataEvent.Received(NodeId from, Message.StatesPage page);
             return switch (kind) {
                 case WRITTEN_DURING_THE_CHANGE -> true;
-                case COPIED_FROM_A_FURTHER_SOURCE ->
-                    cause instanceof DataEvent.Received(NodeId from, Message.StatesPage page);
+                case COPIED_FROM_A_FURTHER_SOURCE, MISSING_AT_THE_SOURCES -> isTransfer;
                 case HINTED_FOR_FORMER_OWNERS ->
-                    logEntry.stream()
-                            .anyMatch(each -> each instanceof Mutation.DropHint drop
-                                    && drop.key().bucket().equals(BUCKET));
+                    isTransfer
+                            || logEntry.stream()
+                                    .anyMatch(each -> each instanceof Mutation.DropHint drop
+                                            && drop.key().bucket().equals(BUCKET));
             };
         }
 
