@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
  *
  * <p>A removal discards the writes that only those members hold, and splits the cluster if they still run. So the
  * advice always carries its condition, is only for members that are down, and is only given by a node that reaches a
- * majority. It names all members that are down, because a ring change waits for each one that stays.
+ * majority, or that has just one peer. It names all members that are down, because a ring change waits for each one
+ * that stays.
  */
 public final class RemovalAdvice {
     private static final String CONDITION = " permanently gone, and not merely cut off, run ";
@@ -43,9 +44,13 @@ public final class RemovalAdvice {
 
     /**
      * Whether most members of the settled ring are up. Those of the proposed ring will do if this node can't cancel the
-     * change, because it is locked or began with a single member: a removal is then the only way out.
+     * change, because it is locked or began with a single member: a removal is then the only way out. Of only two
+     * members either will do, because neither could ever get the advice otherwise.
      */
     public static boolean reachesMajority(Topology topology, Predicate<NodeId> isDown) {
+        if (topology.members().size() == 2) {
+            return !topology.members().stream().allMatch(isDown);
+        }
         boolean isLocked = topology.phase() instanceof Phase phase && phase.isAtLeast(Phase.LOCKED);
         boolean mustComplete = isLocked || topology.settled().members().size() == 1;
         return areMostUp(topology.settled(), topology, isDown)

@@ -96,20 +96,24 @@ public record Evidence(
     /** If not, the asked node may be the one that is cut off. See {@link RemovalAdvice#reachesMajority}. */
     boolean reachesMajority() {
         List<String> members = status.ring().members();
-        return reachesMostOf(members)
-                || (status.change() instanceof RingChange change
-                        && change.to() instanceof RingHead next
-                        && (!mayCancelChange() || members.size() == 1)
-                        && reachesMostOf(next.members()));
+        List<String> next = status.change() instanceof RingChange change && change.to() instanceof RingHead to
+                ? to.members()
+                : members;
+        List<String> all =
+                Stream.concat(members.stream(), next.stream()).distinct().toList();
+        if (all.size() == 2) {
+            return reached(all) > 0;
+        }
+        boolean mustComplete = !mayCancelChange() || members.size() == 1;
+        return 2 * reached(members) > members.size() || (mustComplete && 2 * reached(next) > next.size());
     }
 
-    private boolean reachesMostOf(List<String> members) {
-        long reached = ringMembers()
+    private long reached(List<String> members) {
+        return ringMembers()
                 .filter(member ->
                         members.contains(member.id()) && !member.liveness().equals("down"))
                 .filter(member -> !AbsenceStatus.hasAnnouncedStop(member))
                 .count();
-        return 2 * reached > members.size();
     }
 
     /** Whether no node reaches any of these. That is known only if every member that may be running has reported. */

@@ -16,6 +16,8 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands that a node's status names, in the state that gave them. */
 class RemovalAdviceTest extends EvictionFixture {
@@ -132,10 +134,15 @@ class RemovalAdviceTest extends EvictionFixture {
 
     /** Commits the growth of n1 to three nodes, which then wait for their partitions. */
     private void beginToGrow() {
+        beginToGrowTo(3);
+    }
+
+    private void beginToGrowTo(int nodes) {
         cluster = new ControlCluster(1, 1);
         cluster.start(1);
-        cluster.startToJoin(2, AccessKeyTable.OPEN);
-        cluster.startToJoin(3, AccessKeyTable.OPEN);
+        for (int number = 2; number <= nodes; number++) {
+            cluster.startToJoin(number, AccessKeyTable.OPEN);
+        }
         run(3);
         transfers = false;
         commitAt(1);
@@ -166,6 +173,40 @@ class RemovalAdviceTest extends EvictionFixture {
         transfers = true;
         followAdvice();
         assertMembers("n2", "n3");
+    }
+
+    @Test
+    void a_single_node_that_dies_while_it_grows_to_two_can_be_removed() {
+        beginToGrowTo(2);
+        kill(1);
+
+        transfers = true;
+        followAdvice();
+        assertMembers("n2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void either_of_two_members_advises_removing_the_other_from_a_change(int dead) {
+        beginToGrowTo(2);
+        transfers = true;
+        run(LONG_SECONDS);
+        int survivor = 3 - dead;
+        transfers = false;
+        cluster.kill(dead);
+        assertThat(askAt(survivor, ClusterCommand.Stage.replicas(2)).refusal()).isEmpty();
+        commitAt(survivor);
+        run(LONG_SECONDS);
+
+        assertThat(adviceAt(survivor)).contains(RemovalAdvice.sentence(List.of("n" + dead)));
+    }
+
+    @Test
+    void a_single_node_whose_only_peer_dies_is_told_how_to_go_on() {
+        beginToGrowTo(2);
+        kill(2);
+
+        assertThat(adviceAt(1)).contains("`gramme cluster ");
     }
 
     @Test

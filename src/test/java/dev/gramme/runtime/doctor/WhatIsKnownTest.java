@@ -40,6 +40,13 @@ class WhatIsKnownTest {
     }
 
     @Test
+    void one_of_only_two_members_advises_removing_the_other() {
+        silenceForLong();
+        cluster.settledMembers = List.of("n1", "n2");
+        assertThat(text()).contains(REMOVE_N2);
+    }
+
+    @Test
     void a_node_with_another_ring_is_not_taken_to_wait_for_its_join() {
         cluster.inRing = false;
         assertThat(text()).contains("commit the plan");
