@@ -60,8 +60,7 @@ record TableRequests(Clients clients, String table, boolean isAlwaysWritable) {
     private static List<Answer> unserved(Answer answer) {
         String error = errorOf(answer);
         boolean isExcused = switch (error) {
-            // A node without its disk learns of tables from the others.
-            case "ServiceUnavailable", "ThrottlingException", "ResourceNotFoundException" -> true;
+            case "ServiceUnavailable", "ThrottlingException" -> true;
             case "InternalServerError" -> !answer.body().contains("unexpectedly");
             default -> false;
         };

@@ -81,8 +81,7 @@ final class SoakClient {
         String body = answer.body();
         return switch (answer.statusCode()) {
             case 408, 429, 503, 504 -> true;
-            // A node may not have heard of a new table yet.
-            case 400 -> body.contains("ThrottlingException") || body.contains("ResourceNotFoundException");
+            case 400 -> body.contains("ThrottlingException");
             // DynamoDB's API reports an unknown outcome in this way.
             case 500 -> body.contains("InternalServerError") && !body.contains("unexpectedly");
             default -> false;
