@@ -3,6 +3,7 @@ package dev.gramme.sim.history;
 /** The entries of {@code docs/internals/rare-cases.md}, which are the only grounds for an {@link Excuse}. */
 enum Exemption {
     LOST_COPIES("Lost copies"),
+    COPIED_VOLUMES("Copied and leftover volumes"),
     FAULTY_MEMORY("Faulty memory"),
     UNKNOWN_OUTCOMES("Unknown outcomes"),
     LATE_RETRIES("Late retries"),
