@@ -8,6 +8,7 @@ import dev.gramme.model.text.Units;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -162,6 +163,32 @@ class ClusterCommandsTest {
         assertThat(clusterWithInput("yes\n", "commit").status()).isZero();
         assertThat(cluster("commit", "--yes").status()).isZero();
         assertThat(node.uris()).contains("POST /v1/cluster/commit");
+    }
+
+    @Test
+    @Tag("slow")
+    void commit_with_watch_waits_for_a_node_that_is_starting() {
+        answerWithNothingStagedAndThen(PLAN.replaceAll("replace|(?<=change\":\")weight", "join"));
+        Run run = cluster("commit", "--yes", "--watch");
+        assertThat(run.status()).as(run.err()).isZero();
+        assertThat(run.out()).contains("waiting for a node that asks to join", "done: ring 2");
+    }
+
+    @Test
+    @Tag("slow")
+    void commit_leaves_alone_what_somebody_else_stages_while_it_waits() {
+        answerWithNothingStagedAndThen(PLAN);
+        Run run = cluster("commit", "--yes", "--watch");
+        assertThat(run.status()).isEqualTo(ExitStatus.FAILED);
+        assertThat(node.uris()).hasSize(3).containsOnly("GET /v1/cluster/plan");
+    }
+
+    private void answerWithNothingStagedAndThen(String plan) {
+        AtomicInteger refusals = new AtomicInteger(2);
+        Reply nothing = new Reply(409, "application/problem+json", "{\"detail\":\"nothing is staged\"}", List.of());
+        node.answering(asked -> refusals.getAndDecrement() > 0
+                ? nothing
+                : Reply.json(asked.uri().endsWith("/status") ? SETTLED : plan));
     }
 
     @Test

@@ -5,7 +5,9 @@ import dev.gramme.api.cluster.RingRequest;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.OwnExecutable;
+import dev.gramme.tools.rest.ErrorStatusException;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,6 +29,9 @@ import picocli.CommandLine.Parameters;
             "4:refused, or no node answered"
         })
 final class CommitCommand extends ClientCommand {
+    /** Half a minute, in which a node that has just been started finds the cluster. */
+    private static final int POLLS_FOR_JOIN = 60;
+
     @Parameters(
             paramLabel = "PLAN",
             arity = "0..1",
@@ -40,14 +45,15 @@ final class CommitCommand extends ClientCommand {
 
     @Option(
             names = {"-w", "--watch"},
-            description = "Show the progress until the change is complete.")
+            description = "Show the progress until the change is complete. If nothing is staged, first wait up to 30"
+                    + " seconds for a node that asks to join.")
     private boolean watch;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         String plan = name;
         if (plan == null) {
-            Plan shown = restClient.get(PlanCommand.PATH, Plan.class);
+            Plan shown = currentPlan();
             output.remarks().print(PlanTable.of(shown));
             plan = shown.plan();
             if (!yes && !output.confirms("Commit this plan?")) {
@@ -67,5 +73,39 @@ final class CommitCommand extends ClientCommand {
             return ExitStatus.OK;
         }
         return new ChangeWatch(restClient, output, target).untilDone();
+    }
+
+    private Plan currentPlan() throws InterruptedException {
+        try {
+            return restClient.get(PlanCommand.PATH, Plan.class);
+        } catch (ErrorStatusException refusal) {
+            if (!watch || !isNothingStaged(refusal)) {
+                throw refusal;
+            }
+            output.remarks().println("nothing is staged; waiting for a node that asks to join");
+            output.remarks().flush();
+            // Somebody else may be staging the first of several changes meanwhile, which --yes must not commit.
+            return awaitPlan()
+                    .filter(plan -> plan.changes().stream()
+                            .allMatch(each -> each.change().equals("join")))
+                    .orElseThrow(() -> refusal);
+        }
+    }
+
+    private Optional<Plan> awaitPlan() throws InterruptedException {
+        for (int i = 0; i < POLLS_FOR_JOIN; i++) {
+            try {
+                return Optional.of(restClient.poll(PlanCommand.PATH, Plan.class));
+            } catch (ErrorStatusException refusal) {
+                if (!isNothingStaged(refusal)) {
+                    throw refusal;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isNothingStaged(ErrorStatusException refusal) {
+        return String.valueOf(refusal.getMessage()).contains("nothing is staged");
     }
 }
