@@ -27,7 +27,7 @@ main() {
   join_images "${2,,}" native
   join_images "${2,,}" jvm
   gh release create "$1" "$files"/* --verify-tag --title "Gramme $version" \
-    --notes "See docs/operate/deployment.md for which file to download, and read docs/operate/upgrade.md before you upgrade."
+    --notes "See docs/operate/deployment.md for which file to download, and read CHANGELOG.md before you upgrade."
   # These come last, because no registry takes a version twice.
   refused=()
   upload "Maven Central" CENTRAL_TOKEN upload_jars "Check CENTRAL_TOKEN"

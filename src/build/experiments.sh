@@ -4,7 +4,7 @@
 #                          tries to make a cluster lose data, with real failures of nodes, disks and the network
 #   ./gramme torture --soak [--minutes M] [--rate R]
 #                          checks that space and cost level off under a constant load of sessions and queues
-#   ./gramme paper         repeats figures of the Dynamo paper, and writes docs/internals/paper.md
+#   ./gramme paper         repeats figures of the Dynamo paper, and writes target/paper/paper.md
 #   ./gramme sick [--seconds S] [--rate N] [--rows healthy,frozen,...] [--before EXECUTABLE]
 #                          measures latency while one of six nodes is sick, and draws docs/figures/sick-node.svg
 #   ./gramme pictures      takes the pictures of the console in docs/images again, and saves every page in target/pictures

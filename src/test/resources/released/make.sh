@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Records the fixtures of the version below from a built checkout of it, and names that checkout's commit as the release
-# in docs/internals/formats.md. It also removes "not released yet" from CHANGELOG.md and docs/operate/upgrade.md.
+# in docs/internals/formats.md. It also removes "not released yet" from CHANGELOG.md.
 #
 #   git worktree add --detach ../released COMMIT && ../released/gramme --version     # builds it
 #   src/test/resources/released/make.sh ../released
@@ -491,6 +491,6 @@ unzip -qt "$out/evicted.zip" automatic-change
 rm -rf "$fixtures"
 mv "$out" "$fixtures"
 sed -i -E "s/^([|] ${version%.0} ([|] [0-9]+ )+[|]) [a-z0-9 ]+ [|]$/\1 $commit |/" "$formats_page"
-sed -i '/^This version is not released yet[.]$/,+1 d' "$root/CHANGELOG.md" "$root/docs/operate/upgrade.md"
+sed -i '/^This version is not released yet[.]$/,+1 d' "$root/CHANGELOG.md"
 grep -q "| $commit |" "$formats_page" || fail "the fixtures are recorded, but formats.md has no place for $commit"
 rm -r "$work"

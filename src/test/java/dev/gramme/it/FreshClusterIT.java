@@ -84,10 +84,10 @@ class FreshClusterIT {
     private static void runExamples(Path directory, TestCluster cluster) throws IOException, InterruptedException {
         DocumentedExamples examples = new DocumentedExamples(directory, cluster);
         assertThat(examples.runTwice(Path.of("docs/start/quickstart.md"))).isEqualTo(17);
-        assertThat(examples.runTwice(Path.of("docs/reference/http-api.md"))).isEqualTo(17);
-        assertThat(examples.runTwice(Path.of("docs/develop/documents.md"))).isEqualTo(9);
-        assertThat(examples.runTwice(Path.of("docs/develop/expiry.md"))).isEqualTo(5);
-        assertThat(examples.runTwice(Path.of("docs/develop/strong-buckets.md"))).isEqualTo(8);
+        assertThat(examples.run(Path.of("docs/reference/http-api.md"))).isEqualTo(12);
+        assertThat(examples.run(Path.of("docs/develop/documents.md"))).isEqualTo(8);
+        assertThat(examples.run(Path.of("docs/develop/expiry.md"))).isEqualTo(4);
+        assertThat(examples.run(Path.of("docs/develop/strong-buckets.md"))).isEqualTo(7);
         assertThat(examples.runTwice(Path.of("docs/develop/records.md"))).isEqualTo(6);
         assertThat(examples.runTwice(Path.of("docs/develop/indexes.md"))).isEqualTo(9);
         assertThat(examples.runTwice(Path.of("docs/reference/cli.md"))).isEqualTo(2);

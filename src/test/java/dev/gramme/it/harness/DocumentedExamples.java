@@ -19,20 +19,26 @@ import org.awaitility.Awaitility;
 /**
  * Runs the examples of a page of the manual against a cluster, and compares their output with the documented one.
  *
- * <p>Three dots stand for any text. Contexts and the names of versions differ each time, so a later command gets those
- * that were printed in place of the documented ones. Commands that start nodes or change the ring are left out: other
+ * <p>Three dots stand for omitted text. Contexts, cursors, ids and the current time differ in each run, so a later
+ * command gets those that were printed in place of the documented ones. Commands that start nodes or change the ring are left out: other
  * tests run them.
  */
 public final class DocumentedExamples {
     private static final Pattern EXAMPLE = Pattern.compile("(?m)^\\$ (.*)\\n((?:(?!\\$ |```).*\\n)*)");
     private static final Pattern LEFT_OUT =
-            Pattern.compile("\\./gramme (?:demo|server|cluster|bench|import|delete) .*|.*/v1/deletes/.*"
-                    + "|demo/extra/start &|for .* \\./gramme cluster .*");
+            Pattern.compile("\\./gramme (?:demo|server|cluster|bench|import|delete) .*|demo/extra/start &");
     /** These commands may be repeated until the cluster is as the page says. */
     private static final Pattern READING = Pattern.compile("\\./gramme (?:explain|get|ls|status) .*");
 
     private static final Pattern NODE = Pattern.compile("http://127\\.0\\.0\\.1:808([1-9])");
-    private static final Pattern VARYING = Pattern.compile("\\.\\.\\.|AR[\\w-]{20,}|[0-9a-f]{12,16}:[0-9]+");
+    private static final Pattern VARYING = Pattern.compile(String.join(
+            "|",
+            "\\.\\.\\.",
+            "(?<=cursor=|cluster id |/v1/deletes/\\w{1,20}/)[\\w.-]+",
+            "(?<=Expires: |\"began\":\")[\\w:.-]+",
+            "(?<=\"state\":\")\\w+\",\"deleted\":\\d+,\"progress\":[\\d.]+",
+            "\\bA[Rh][\\w-]{20,}",
+            "[0-9a-f]{12,16}[:-][0-9a-f]+"));
 
     private final Path directory;
     private final IntFunction<String> urlOfNode;

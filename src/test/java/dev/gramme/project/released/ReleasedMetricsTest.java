@@ -84,9 +84,8 @@ class ReleasedMetricsTest {
         Pattern metric = Pattern.compile("`(gramme_\\w+)`");
         Set<String> names = new TreeSet<>();
         try (Stream<Path> files = Files.walk(Path.of("docs"))) {
-            // The upgrade page names the metrics that are gone.
-            for (Path page : files.filter(file -> file.toString().endsWith(".md") && !file.endsWith("upgrade.md"))
-                    .toList()) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
                 metric.matcher(Files.readString(page)).results().forEach(name -> names.add(name.group(1)));
             }
         }

@@ -10,9 +10,9 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Writes {@code docs/internals/paper.md} and its plots. {@code ./gramme paper} runs it. */
+/** Writes {@code target/paper/paper.md} and its plots. {@code ./gramme paper} runs it. */
 class PaperPage {
-    private static final Path DOCS = Path.of("docs");
+    private static final Path REPORT = Path.of("target/paper");
 
     private static final String INTRODUCTION = """
             # The Dynamo paper's evaluation, repeated
@@ -28,6 +28,7 @@ class PaperPage {
 
     @Test
     void write_the_page() throws Exception {
+        Files.createDirectories(REPORT);
         List<Callable<Figure>> figures = new ArrayList<>(List.of(
                 () -> new DayFigure(Files.createDirectory(directory.resolve("day"))).draw(),
                 () -> new CoordinationFigure(Files.createDirectory(directory.resolve("coordination"))).draw(),
@@ -39,17 +40,17 @@ class PaperPage {
             System.out.println("done: " + figure.heading());
             add(figure, page);
         }
-        Files.writeString(DOCS.resolve("internals/paper.md"), page);
+        Files.writeString(REPORT.resolve("paper.md"), page);
     }
 
     private static void add(Figure figure, StringBuilder page) throws IOException {
         page.append("\n## ").append(figure.heading()).append("\n\n");
         page.append(figure.text()).append('\n');
         for (Map.Entry<String, String> plot : figure.plots().entrySet()) {
-            Files.writeString(DOCS.resolve("figures").resolve(plot.getKey()), plot.getValue());
+            Files.writeString(REPORT.resolve(plot.getKey()), plot.getValue());
             page.append("\n![")
                     .append(figure.heading())
-                    .append("](../figures/")
+                    .append("](")
                     .append(plot.getKey())
                     .append(")\n");
         }
