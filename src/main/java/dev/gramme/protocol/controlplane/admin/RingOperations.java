@@ -79,6 +79,7 @@ public final class RingOperations {
 
     public void received(ControlEvent.PartitionReceived received) {
         if (isCurrentChange(received.proposal())) {
+            transferProgress.partitionReceived();
             transferRefusals.resolved(received.partition());
         }
     }

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * How much data this node has received of the partitions that it gains in the present transition, for operators. The
- * figures are gossiped in the node's descriptor. They are sampled once a second, so that the descriptor does not change
- * with each page that arrives.
+ * figures are gossiped in the node's descriptor. They are sampled once a second and with each whole partition, so that
+ * the descriptor does not change with each page that arrives.
  */
 public final class TransferProgress {
     static final int SAMPLE_MILLIS = 1_000;
@@ -15,6 +15,7 @@ public final class TransferProgress {
     private static final int AVERAGED_SAMPLES = 4;
 
     private long bytes;
+    private long reportedBytes;
     private long sampledBytes;
     private long sampledRate;
     private long sampledNanos;
@@ -24,8 +25,14 @@ public final class TransferProgress {
         bytes += more;
     }
 
+    /** The number of received partitions is reported at once, so their bytes must not wait for the next sample. */
+    public void partitionReceived() {
+        reportedBytes = bytes;
+    }
+
     public void restart() {
         bytes = 0;
+        reportedBytes = 0;
         sampledBytes = 0;
         sampledRate = 0;
         isStarted = false;
@@ -45,11 +52,12 @@ public final class TransferProgress {
         isStarted = true;
         sampledNanos = now.nanos();
         sampledBytes = bytes;
+        reportedBytes = bytes;
     }
 
     /** Bytes received since this node adopted the transition, or was started. */
     long bytes() {
-        return sampledBytes;
+        return reportedBytes;
     }
 
     long bytesPerSecond() {

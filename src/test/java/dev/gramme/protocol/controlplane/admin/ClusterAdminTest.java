@@ -483,6 +483,19 @@ class ClusterAdminTest {
     }
 
     @Test
+    void the_bytes_of_a_received_partition_are_reported_without_waiting_for_a_sample() {
+        assertEquals("", stage(StagedChange.Kind.WEIGHT, N1, 200, null));
+        commit();
+        assertEquals(0, agreement.progress(NOW).receivedBytes());
+
+        agreement.handle(new ControlEvent.TransferProgressed(proposal().id(), 10, 500), NOW);
+        assertEquals(0, agreement.progress(NOW).receivedBytes(), "a page alone causes no gossip");
+        agreement.handle(new ControlEvent.PartitionReceived(proposal().id(), 10, 5, 500), NOW);
+
+        assertEquals(500, agreement.progress(NOW).receivedBytes());
+    }
+
+    @Test
     void the_status_names_members_that_cannot_send_partitions() {
         assertEquals("", stage(StagedChange.Kind.WEIGHT, N1, 200, null));
         commit();
