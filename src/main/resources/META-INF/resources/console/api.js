@@ -28,14 +28,16 @@ export const isSignedIn = () => sessionStorage.getItem(SECRET) !== null;
 export const signIn = (secret) => sessionStorage.setItem(SECRET, secret);
 export const signOut = () => sessionStorage.removeItem(SECRET);
 
-/** Whether the node answers at all within this time. */
+const hasJson = (answer) => (answer.headers.get('Content-Type') ?? '').includes('json');
+
+/** Whether the node answers at all within this time. A proxy's error page does not count. */
 export const answers = (millis) =>
   fetch(new URL('q/health/live', ROOT), {
     cache: 'no-store',
     credentials: 'omit',
     signal: AbortSignal.timeout(millis),
   }).then(
-    () => true,
+    (answer) => answer.status < 500 || hasJson(answer),
     () => false,
   );
 
@@ -93,8 +95,7 @@ export async function request(path, { method = 'GET', json, signal, headers: mor
     isWaiting = false;
   }
   if (answer.ok && asText) return text;
-  const isJson = (answer.headers.get('Content-Type') ?? '').includes('json');
-  const data = isJson && text ? JSON.parse(text) : undefined;
+  const data = hasJson(answer) && text ? JSON.parse(text) : undefined;
   if (!answer.ok) throw new Refusal(answer.status, data ?? {});
   return data;
 }

@@ -211,8 +211,8 @@ async function open() {
     if (signal.aborted) return;
     hasViewFailed = true;
     failed(error, 'view');
-    // The node is starting, or too few others can be reached.
-    if (error.status === 503) setTimeout(() => signal.aborted || open(), RETRY_MILLIS);
+    // The node is starting, too few others can be reached, or a proxy can't reach the node.
+    if ([502, 503, 504].includes(error.status)) setTimeout(() => signal.aborted || open(), RETRY_MILLIS);
   }
 }
 

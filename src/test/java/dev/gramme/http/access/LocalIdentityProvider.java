@@ -21,7 +21,7 @@ import org.jose4j.keys.EllipticCurves;
 import org.jose4j.lang.JoseException;
 
 /** A small OpenID Connect provider on this machine. */
-final class LocalIdentityProvider implements AutoCloseable {
+public final class LocalIdentityProvider implements AutoCloseable {
     private final HttpServer server;
     private final String issuer;
     private volatile EllipticCurveJsonWebKey key = newKey("first");
@@ -29,7 +29,7 @@ final class LocalIdentityProvider implements AutoCloseable {
     volatile String keysUrl;
     volatile Supplier<String> published = () -> new JsonWebKeySet(key).toJson();
 
-    LocalIdentityProvider() throws IOException {
+    public LocalIdentityProvider() throws IOException {
         this(HttpServer.create(), "http");
     }
 
@@ -71,7 +71,7 @@ final class LocalIdentityProvider implements AutoCloseable {
         }
     }
 
-    String issuer() {
+    public String issuer() {
         return issuer;
     }
 
@@ -81,7 +81,7 @@ final class LocalIdentityProvider implements AutoCloseable {
     }
 
     /** Returns a token of the client {@code checkout} for Gramme. */
-    String token(Consumer<JwtClaims> details) {
+    public String token(Consumer<JwtClaims> details) {
         return token(key, details);
     }
 

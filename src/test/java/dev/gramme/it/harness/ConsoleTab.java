@@ -2,11 +2,17 @@ package dev.gramme.it.harness;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.testing.Prerequisites;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.PublicKey;
+import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -14,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.logging.Level;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.openqa.selenium.By;
 import org.openqa.selenium.ElementClickInterceptedException;
@@ -45,9 +53,16 @@ public final class ConsoleTab implements AutoCloseable {
                 "needs " + CHROMIUM + " and " + DRIVER + " (apt-get install chromium chromium-driver)");
     }
 
-    /** @param downloads the directory for files that the page saves */
-    public static ConsoleTab start(Path downloads) {
+    /**
+     * @param downloads the directory for files that the page saves
+     * @param trusted files with the certificates of servers that the browser accepts, although it lacks their CA
+     */
+    public static ConsoleTab start(Path downloads, Path... trusted) {
         ChromeOptions options = new ChromeOptions();
+        if (trusted.length > 0) {
+            options.addArguments("--ignore-certificate-errors-spki-list="
+                    + Stream.of(trusted).map(ConsoleTab::hashOfKey).collect(Collectors.joining(",")));
+        }
         // Selenium would download a browser and a driver if it did not get both paths.
         options.setBinary(CHROMIUM.toFile());
         options.addArguments(
@@ -67,6 +82,18 @@ public final class ConsoleTab implements AutoCloseable {
                 .usingAnyFreePort()
                 .build();
         return new ConsoleTab(new ChromeDriver(service, options));
+    }
+
+    private static String hashOfKey(Path certificate) {
+        try (InputStream in = Files.newInputStream(certificate)) {
+            PublicKey key = CertificateFactory.getInstance("X.509")
+                    .generateCertificate(in)
+                    .getPublicKey();
+            return Base64.getEncoder()
+                    .encodeToString(MessageDigest.getInstance("SHA-256").digest(key.getEncoded()));
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     /** Opens a view of the console at this address. */
