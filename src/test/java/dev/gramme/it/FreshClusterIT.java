@@ -84,7 +84,7 @@ class FreshClusterIT {
     private static void runExamples(Path directory, TestCluster cluster) throws IOException, InterruptedException {
         DocumentedExamples examples = new DocumentedExamples(directory, cluster);
         assertThat(examples.runTwice(Path.of("docs/start/quickstart.md"))).isEqualTo(17);
-        assertThat(examples.run(Path.of("docs/reference/http-api.md"))).isEqualTo(12);
+        assertThat(examples.run(Path.of("docs/reference/http-api.md"))).isEqualTo(13);
         assertThat(examples.run(Path.of("docs/develop/documents.md"))).isEqualTo(8);
         assertThat(examples.run(Path.of("docs/develop/expiry.md"))).isEqualTo(4);
         assertThat(examples.run(Path.of("docs/develop/strong-buckets.md"))).isEqualTo(7);

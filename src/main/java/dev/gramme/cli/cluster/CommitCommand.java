@@ -29,8 +29,8 @@ import picocli.CommandLine.Parameters;
             "4:refused, or no node answered"
         })
 final class CommitCommand extends ClientCommand {
-    /** Half a minute, in which a node that has just been started finds the cluster. */
-    private static final int POLLS_FOR_JOIN = 60;
+    /** A minute, in which a node that has just been started finds the cluster. */
+    private static final int POLLS_FOR_JOIN = 120;
 
     @Parameters(
             paramLabel = "PLAN",
@@ -45,8 +45,8 @@ final class CommitCommand extends ClientCommand {
 
     @Option(
             names = {"-w", "--watch"},
-            description = "Show the progress until the change is complete. If nothing is staged, first wait up to 30"
-                    + " seconds for a node that asks to join.")
+            description = "Show the progress until the change is complete. If nothing is staged, first wait up to a"
+                    + " minute for a node that asks to join.")
     private boolean watch;
 
     @Override
