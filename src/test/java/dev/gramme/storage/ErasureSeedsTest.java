@@ -27,8 +27,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Gives the real engine random writes, hints, purges and dropped partitions, and fails its power, also during erasures.
- * Whenever one claims to be complete, the files must have every live marker and no other, also after a power failure.
+ * Gives the real engine random writes, hints, purges, transfers and dropped partitions, and fails its power, also
+ * during erasures. Whenever one claims to be complete, the files must have every live marker and no other, also after a
+ * power failure.
  */
 class ErasureSeedsTest {
     private static final int SEEDS = Integer.getInteger("erasure.seeds", 3);
@@ -48,9 +49,23 @@ class ErasureSeedsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"KEEPS_LOG,log/", "KEEPS_HINT_FILE,hints.mv", "KEEPS_PARTITION_FILES,partitions/"})
-    void an_erasure_that_skips_a_kind_of_file_is_noticed(Mutant mutant, String files) throws Exception {
-        assertThat(new Run(1, mutant).leftovers()).isNotEmpty().allMatch(file -> file.startsWith(files));
+    @CsvSource({
+        "KEEPS_LOG, log/, .log has",
+        "KEEPS_SPARE_SEGMENTS, log/, .spare has",
+        "KEEPS_HINT_FILE, hints.mv, has hint",
+        "KEEPS_HINT_FILE, hints.mv, has outbox",
+        "KEEPS_PARTITION_FILES, partitions/, .mv has",
+        "KEEPS_TRANSFERS, partitions/, .bulk.new has"
+    })
+    void an_erasure_that_skips_a_kind_of_file_is_noticed(Mutant mutant, String files, String finding) throws Exception {
+        Set<String> leftovers = Set.of();
+        for (int seed = 1; seed <= 4 && leftovers.stream().noneMatch(each -> each.contains(finding)); seed++) {
+            leftovers = new Run(seed, mutant).leftovers();
+        }
+
+        assertThat(leftovers)
+                .allMatch(leftover -> leftover.startsWith(files))
+                .anyMatch(leftover -> leftover.contains(finding));
     }
 
     private final class Run {
@@ -78,13 +93,14 @@ class ErasureSeedsTest {
             try (node) {
                 for (int round = 0; round < 3; round++) {
                     for (int i = 0; i < 80; i++) {
-                        step();
+                        step(80 - i);
                     }
                     assertTrue(node.erase(mutant));
-                    if (random.nextBoolean()) {
-                        node.failPower();
-                    }
                     SortedMap<String, SortedSet<String>> found = markers.findIn(data);
+                    if (live.values().containsAll(found.keySet()) && random.nextBoolean()) {
+                        node.failPower();
+                        found = markers.findIn(data);
+                    }
                     assertThat(found.keySet()).containsAll(live.values());
                     found.keySet().removeAll(live.values());
                     if (!found.isEmpty()) {
@@ -98,7 +114,8 @@ class ErasureSeedsTest {
             }
         }
 
-        private void step() throws Exception {
+        /** A power failure deletes spare segments and unfinished transfers, so the last steps have none. */
+        private void step(int left) throws Exception {
             int number = random.nextInt(KEYS);
             int partition = Fixture.partition(number);
             Key key = Fixture.key(number);
@@ -119,7 +136,12 @@ class ErasureSeedsTest {
                     node.persist(new Mutation.DropPartition(partition));
                 }
                 case 11, 12 -> node.storage.checkpoint();
-                case 13 -> interruptMaintenance();
+                case 13 -> {
+                    if (left > 40) {
+                        interruptMaintenance();
+                    }
+                }
+                case 14 -> node.beginTransfer(partition);
                 default -> node.persist(Fixture.set(number, state("state " + number)));
             }
         }

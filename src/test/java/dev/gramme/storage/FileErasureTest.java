@@ -72,6 +72,7 @@ class FileErasureTest {
     void a_file_without_garbage_is_not_rewritten_even_after_a_restart() throws Exception {
         write(1, 1, "one");
         write(1 + Fixture.PARTITIONS, 2, "another");
+        node.persist(new Mutation.Purge(1, PurgeFence.of(1), List.of()));
         assertThat(erase()).isZero();
 
         write(1, 3, "replacement");
