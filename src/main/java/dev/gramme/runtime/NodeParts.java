@@ -15,6 +15,7 @@ import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.DataPlaneSettings;
 import dev.gramme.protocol.dataplane.background.BackgroundController;
+import dev.gramme.protocol.erasure.ErasureSchedule;
 import dev.gramme.protocol.message.cluster.RingSnapshot;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.doctor.LocalProbes;
@@ -205,11 +206,12 @@ final class NodeParts {
                 membership.seeds(), names, addresses -> control.execute(new ControlEvent.SeedsResolved(addresses)));
         erasure = new ErasureLoop(
                 settings.self(),
-                settings.eraseAfterMillis(),
+                ErasureSchedule.of(settings.eraseAfterMillis(), settings.collectAfterMillis()),
                 settings.partitions(),
                 storage,
                 loops,
                 control::view,
+                environment::buckets,
                 reports);
         antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports(), erasure);
         backupAge = new BackupAge(storage.lastBackupFile(), vertx);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Writes a unique marker through every feature of real nodes, deletes each in another way, and searches all their
- * files. The second half runs six days later by the nodes' clocks, when streams and retries need nothing any more.
+ * files. The second half runs a week later by the nodes' clocks, when streams and retries need nothing any more.
  */
 @Tag("native-in-ci")
 @Tag("mostly-waits")
@@ -88,7 +88,7 @@ class ErasureIT {
             assertThat(watermark()).isAfter(deleted).isBefore(retained);
             assertThat(found()).containsKeys("name in a stream", "value in a history", "item in a stream");
 
-            restartSixDaysLater();
+            restartAWeekLater();
             await(
                     "a round has run by itself",
                     () -> Instant.parse(status().getString("lastRound")).isAfter(end));
@@ -256,12 +256,12 @@ class ErasureIT {
         return response.body();
     }
 
-    private void restartSixDaysLater() throws InterruptedException {
+    private void restartAWeekLater() throws InterruptedException {
         cluster.nodes().forEach(TestNode::terminate);
         for (TestNode node : cluster.nodes()) {
             node.awaitEnd();
         }
-        cluster.nodes().forEach(node -> node.withClock(Duration.ofDays(6)).start());
+        cluster.nodes().forEach(node -> node.withClock(Duration.ofDays(7)).start());
         cluster.awaitReady();
     }
 

@@ -86,6 +86,7 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("watch", "changes"));
         rules.add(stateMachineUses(
                 "erasure",
+                "catalogue",
                 "replica",
                 "hints",
                 "outbox",

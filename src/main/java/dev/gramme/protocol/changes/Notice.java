@@ -4,7 +4,14 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.FieldCodec;
+import dev.gramme.protocol.outbox.EntryState;
+import java.util.List;
 
 /**
  * The entry in the outbox that says that a key has changed.
@@ -41,5 +48,29 @@ record Notice(Key key, boolean isDeferred) {
     Key entry() {
         ByteWriter name = FieldCodec.writeKey(new ByteWriter(64), key);
         return new Key(ChangeStream.PAGES, (isDeferred ? name.flag(true) : name).toBytes());
+    }
+
+    /** Returns what the outbox stores with a notice: when it was added, and {@link #sinceMillis}. */
+    static EntryState state(long wallMillis, long sinceMillis) {
+        Bytes since = new ByteWriter(Long.BYTES).varint(sinceMillis).toBytes();
+        return new EntryState(
+                HybridLogicalClock.firstOf(wallMillis), /* isPresent= */ true, /* expiresMillis= */ 0, since);
+    }
+
+    /** The key was not deleted, and has not expired, before this time. It is 0 in a notice of an earlier release. */
+    static long sinceMillis(EntryState state) {
+        return state.projection().isEmpty() ? 0 : new ByteReader(state.projection()).varint("a time");
+    }
+
+    /**
+     * Returns that time for a change. A write may arrive long after it was made, and the key may have been deleted
+     * right after it. A renewal or a revision keeps the time of its write, however old, so it counts from now.
+     */
+    static long sinceMillis(VersionSet before, VersionSet after, long wallMillis) {
+        List<Dot> known = before.siblings().stream().map(Version::dot).toList();
+        boolean hasNewWrite = after.siblings().stream().anyMatch(sibling -> !known.contains(sibling.dot()));
+        return hasNewWrite || after.unexpired(wallMillis).values().isEmpty()
+                ? HybridLogicalClock.millis(after.latestTime())
+                : wallMillis;
     }
 }

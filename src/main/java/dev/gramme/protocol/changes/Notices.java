@@ -68,6 +68,10 @@ public final class Notices implements OutboxConsumer {
         private final List<Key> keys = new ArrayList<>();
         private final List<Consumer<Boolean>> done = new ArrayList<>();
         private long oldestMillis = Long.MAX_VALUE;
+
+        /** The earliest {@link Notice#sinceMillis(EntryState)}. */
+        private long sinceMillis = Long.MAX_VALUE;
+
         private int sizeBytes;
 
         @Override
@@ -144,9 +148,12 @@ public final class Notices implements OutboxConsumer {
     public List<Mutation> entriesFor(
             Mutation.SetState set, Supplier<VersionSet> before, WriteId writeId, EventContext event) {
         BucketProperties bucket = event.cluster().buckets().get(set.key().bucket());
-        return bucket != null && needsNotice(set, bucket, before, event)
-                ? add(set.partition(), set.key(), writeId, event)
-                : List.of();
+        if (bucket == null || !needsNotice(set, bucket, before, event)) {
+            return List.of();
+        }
+        long sinceMillis =
+                Notice.sinceMillis(before.get(), set.state(), event.now().wallMillis());
+        return add(set.partition(), set.key(), sinceMillis, writeId, event);
     }
 
     /**
@@ -156,7 +163,7 @@ public final class Notices implements OutboxConsumer {
     @Override
     public List<Mutation> entriesForDropped(Mutation.DropHint hint, WriteId writeId, EventContext event) {
         return hasStreamOfKeys(hint.key(), event) && !event.cluster().owns(hint.owner(), hint.partition())
-                ? add(hint.partition(), hint.key(), writeId, event)
+                ? add(hint.partition(), hint.key(), /* sinceMillis= */ 0, writeId, event)
                 : List.of();
     }
 
@@ -168,26 +175,27 @@ public final class Notices implements OutboxConsumer {
         DeliveryQueue.Additions added = queue.additions();
         for (Message.KeyState each : own) {
             if (each.state().register() == null && hasStreamOfKeys(each.key(), event)) {
-                added.add(
+                long sinceMillis = HybridLogicalClock.millis(each.state().latestTime());
+                added.replace(
                         partition,
                         new Notice(each.key(), /* isDeferred= */ true).entry(),
-                        event.now().wallMillis());
+                        Notice.state(event.now().wallMillis(), sinceMillis));
             }
         }
         added.persist(event.out());
     }
 
-    private List<Mutation> add(int partition, Key key, WriteId writeId, EventContext event) {
+    private List<Mutation> add(int partition, Key key, long sinceMillis, WriteId writeId, EventContext event) {
         Topology topology = event.cluster().view().topology();
-        long wallMillis = event.now().wallMillis();
+        EntryState state = Notice.state(event.now().wallMillis(), sinceMillis);
         DeliveryQueue.Additions added = queue.additions();
-        added.add(partition, new Notice(key, /* isDeferred= */ false).entry(), wallMillis);
+        added.replace(partition, new Notice(key, /* isDeferred= */ false).entry(), state);
         // A majority of the key's owners is departing, and may answer the reader's get without this write. So announce
         // the key again once the ring has settled, and reads go to the new owners.
         if (topology.losesMostOwners(partition)
                 && topology.latest().owns(self, partition)
                 && hasStreamOfKeys(key, event)) {
-            added.add(partition, new Notice(key, /* isDeferred= */ true).entry(), wallMillis);
+            added.replace(partition, new Notice(key, /* isDeferred= */ true).entry(), state);
         }
         return added.joinLogEntry(writeId, event.out());
     }
@@ -263,11 +271,12 @@ public final class Notices implements OutboxConsumer {
             }
         };
         // The wait for a ring change does not count as lag.
-        long sinceMillis = notice.isDeferred() ? event.now().wallMillis() : HybridLogicalClock.millis(state.time());
-        addToBatch(update.id().entry(), notice.key(), sinceMillis, done, event);
+        long dueMillis = notice.isDeferred() ? event.now().wallMillis() : HybridLogicalClock.millis(state.time());
+        addToBatch(update.id().entry(), notice.key(), dueMillis, Notice.sinceMillis(state), done, event);
     }
 
-    private void addToBatch(Key entry, Key key, long sinceMillis, Consumer<Boolean> done, EventContext event) {
+    private void addToBatch(
+            Key entry, Key key, long dueMillis, long sinceMillis, Consumer<Boolean> done, EventContext event) {
         ChangeStream stream = event.cluster().bucket(key.bucket()).latestStream();
         if (stream == null) {
             // The bucket no longer has any stream, so nobody will publish this notice. Drop it as if delivered.
@@ -278,7 +287,8 @@ public final class Notices implements OutboxConsumer {
         Shard shard = new Shard(key.bucket(), stream.id(), event.cluster().partitionOf(key) % stream.shards());
         Batch batch = unsent.computeIfAbsent(shard, first -> new Batch());
         batch.keys.add(key);
-        long firstMillis = stalledSinceMillis.getOrDefault(entry, sinceMillis);
+        long firstMillis = stalledSinceMillis.getOrDefault(entry, dueMillis);
+        batch.sinceMillis = Math.min(batch.sinceMillis, sinceMillis);
         batch.done.add(flushes.watching(entry, done).andThen(isDelivered -> ended(entry, firstMillis, isDelivered)));
         batch.oldestMillis = Math.min(batch.oldestMillis, firstMillis);
         batch.sizeBytes += key.sizeBytes();
@@ -329,7 +339,14 @@ public final class Notices implements OutboxConsumer {
         long timeoutMillis = event.knob(TIMEOUT_MILLIS)
                 + (long) ROUND_TRIPS * event.cluster().sites().roundTripMillis();
         sent.add(batch);
-        requests.send(publisher, id, new ShardMessage.Changed(id, shard, batch.keys), timeoutMillis, batch, event);
+        long sinceMillis = event.cluster().view().version().allowsPreviousRelease() ? 0 : batch.sinceMillis;
+        requests.send(
+                publisher,
+                id,
+                new ShardMessage.Changed(id, shard, batch.keys, sinceMillis),
+                timeoutMillis,
+                batch,
+                event);
     }
 
     private void end(Batch batch, boolean isPublished, EventContext event) {

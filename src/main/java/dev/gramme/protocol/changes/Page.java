@@ -22,8 +22,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param number from 1
  * @param wallMillis by the publisher's clock
+ * @param sinceMillis in a stream of keys, none of them was deleted or has expired before this time; 0 if unknown. It is
+ *     stored like the link
  */
-public record Page(long number, long wallMillis, List<Entry> entries, Link link) {
+public record Page(long number, long wallMillis, List<Entry> entries, Link link, long sinceMillis) {
+    private static final Pattern SINCE = Pattern.compile(";since=([0-9]{1,18})");
+
     /** Stands for a page that does not exist, and for the head of a shard without pages. */
     static final Page NONE = new Page(/* number= */ 0, /* wallMillis= */ 0, List.of(), Link.NONE);
 
@@ -93,6 +97,10 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
         }
     }
 
+    Page(long number, long wallMillis, List<Entry> entries, Link link) {
+        this(number, wallMillis, entries, link, /* sinceMillis= */ 0);
+    }
+
     static long sizeBytes(List<Entry> entries) {
         return entries.stream().mapToLong(Entry::sizeBytes).sum();
     }
@@ -127,7 +135,9 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
     static Page in(Version version) {
         Link link = Link.in(version.content().contentType());
         ByteReader in = new ByteReader(version.content().value());
-        Page page = new Page(in.varint("a page"), in.int64("the time of a page"), new ArrayList<>(), link);
+        Matcher since = SINCE.matcher(version.content().contentType());
+        long sinceMillis = since.find() ? Long.parseLong(since.group(1)) : 0;
+        Page page = new Page(in.varint("a page"), in.int64("the time of a page"), new ArrayList<>(), link, sinceMillis);
         while (in.remaining() > 0) {
             page.entries.add(new Entry(FieldCodec.readKey(in), in.flag("a change") ? ValueChange.read(in) : null));
         }
@@ -142,6 +152,6 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
                 entry.change.write(out);
             }
         }
-        return Content.value(out.toBytes(), link.contentType());
+        return Content.value(out.toBytes(), link.contentType() + (sinceMillis == 0 ? "" : ";since=" + sinceMillis));
     }
 }

@@ -166,7 +166,7 @@ final class Publisher {
 
     /** @param answer is told once whether all keys are in pages */
     void changed(NodeId from, ShardMessage.Changed changed, Consumer<Boolean> answer) {
-        waiting.add(from, changed.keys(), answer, () -> reportProgress(from, changed.id()), requests.nowNanos());
+        waiting.add(from, changed, answer, () -> reportProgress(from, changed.id()), requests.nowNanos());
         if (!isRunning) {
             next();
         }
@@ -383,7 +383,10 @@ final class Publisher {
         Invariants.check(before.equals(head), "a page follows the head that was settled last");
         Invariants.check(!before.link.isLast(), "no page follows the last one of a stream");
         long wallMillis = requests.node.now().wallMillis();
-        Page page = new Page(before.number + 1, wallMillis, entries, linkTo(before, wallMillis));
+        long sinceMillis = isHistory
+                ? 0
+                : taken.stream().mapToLong(Waiting::sinceMillis).min().orElse(0);
+        Page page = new Page(before.number + 1, wallMillis, entries, linkTo(before, wallMillis), sinceMillis);
         head = null;
         // The head of an open shard must outlast any quiet time, or the next page would be number 1 again. That of a
         // closed one gets no successor, and expires with the other pages.

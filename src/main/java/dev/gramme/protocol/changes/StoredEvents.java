@@ -16,10 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Tells an erasure how old the events in a stored {@link Page} are, and empties the head of a quiet shard. */
 public final class StoredEvents {
-    private static final long PAGE_MILLIS = (Page.KEPT_SECONDS + Page.GRACE_SECONDS) * 1_000L;
-
-    /** A page of keys has no times of writes. They are taken to be at most this much older than the page. */
-    private static final long LAG_MILLIS = 3_600_000;
+    /** How long a page lives until it expires. */
+    public static final long PAGE_MILLIS = (Page.KEPT_SECONDS + Page.GRACE_SECONDS) * 1_000L;
 
     private final Version version;
     private final Page page;
@@ -33,9 +31,8 @@ public final class StoredEvents {
     /** No value or key in the page was deleted before this time; {@link Long#MAX_VALUE} if it has no events. */
     public long oldestMillis() {
         return page.entries().stream()
-                .mapToLong(entry -> entry.change() instanceof ValueChange change
-                        ? millisOf(change)
-                        : page.wallMillis() - LAG_MILLIS)
+                .mapToLong(
+                        entry -> entry.change() instanceof ValueChange change ? millisOf(change) : page.sinceMillis())
                 .min()
                 .orElse(Long.MAX_VALUE);
     }

@@ -6,6 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.history.UnsentChanges;
+import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -32,12 +33,14 @@ final class WaitingKeys {
     private static final class Batch {
         private final Consumer<Boolean> answer;
         private final Runnable progress;
+        private final long sinceMillis;
         /** The number of its keys that are not published yet; 0 once the message is answered. */
         private int left;
 
-        Batch(int size, Consumer<Boolean> answer, Runnable progress) {
+        Batch(ShardMessage.Changed changed, Consumer<Boolean> answer, Runnable progress) {
             this.progress = progress;
-            this.left = size;
+            this.sinceMillis = changed.sinceMillis();
+            this.left = changed.keys().size();
             this.answer = answer;
         }
     }
@@ -67,6 +70,11 @@ final class WaitingKeys {
             this.sinceNanos = sinceNanos;
         }
 
+        /** See {@link ShardMessage.Changed#sinceMillis}. */
+        long sinceMillis() {
+            return batches.stream().mapToLong(batch -> batch.sinceMillis).min().orElse(0);
+        }
+
         /** A failure is answered at once, and the owner sends all notices of that message again. */
         void end(boolean isPublished) {
             for (Batch batch : batches) {
@@ -87,9 +95,9 @@ final class WaitingKeys {
      * @param answer is told once whether all keys are in pages
      * @param progress tells the sender to keep waiting
      */
-    void add(NodeId from, List<Key> keys, Consumer<Boolean> answer, Runnable progress, long nowNanos) {
-        Batch batch = new Batch(keys.size(), answer, progress);
-        for (Key key : keys) {
+    void add(NodeId from, ShardMessage.Changed changed, Consumer<Boolean> answer, Runnable progress, long nowNanos) {
+        Batch batch = new Batch(changed, answer, progress);
+        for (Key key : changed.keys()) {
             Waiting waiting = all.computeIfAbsent(key, first -> new Waiting(key, nowNanos));
             waiting.senders.add(from);
             waiting.batches.add(batch);

@@ -22,6 +22,7 @@ final class ShardCodec {
     private static final int PACE = 5;
     private static final int FLUSH_HINTS = 6;
     private static final int FLUSH_REPAIRS = 7;
+    private static final int CHANGED_SINCE = 8;
 
     private ShardCodec() {}
 
@@ -29,6 +30,10 @@ final class ShardCodec {
         Shard shard = message.shard();
         out.text(shard.bucket()).int64(shard.stream()).count(shard.number());
         switch (message) {
+            case ShardMessage.Changed changed
+            when changed.sinceMillis() > 0 ->
+                FieldCodec.writeKeys(out.u8(CHANGED_SINCE).varint(changed.id()), changed.keys())
+                        .varint(changed.sinceMillis());
             case ShardMessage.Changed changed ->
                 FieldCodec.writeKeys(out.u8(CHANGED).varint(changed.id()), changed.keys());
             case ShardMessage.Watch watch -> out.u8(WATCH).varint(watch.page());
@@ -75,7 +80,9 @@ final class ShardCodec {
 
     static ShardMessage read(ByteReader in) {
         Shard shard = new Shard(in.text("bucket"), in.int64("a stream"), in.count("a shard", ChangeStream.MAX_SHARDS));
-        return switch (in.count("the kind of a message about a shard", FLUSH_REPAIRS)) {
+        return switch (in.count("the kind of a message about a shard", CHANGED_SINCE)) {
+            case CHANGED_SINCE ->
+                new ShardMessage.Changed(FieldCodec.readId(in), shard, FieldCodec.readKeys(in), in.varint("a time"));
             case CHANGED -> new ShardMessage.Changed(FieldCodec.readId(in), shard, FieldCodec.readKeys(in));
             case WATCH -> new ShardMessage.Watch(shard, in.varint("a page"));
             case FLUSH -> new ShardMessage.Flush(in.int64("an id"), shard, in.varint("a ring"));

@@ -87,7 +87,7 @@ final class MessageFormats {
 
     static int of(ShardMessage m) {
         return switch (m) {
-            case ShardMessage.Changed changed -> FIRST;
+            case ShardMessage.Changed changed -> changed.sinceMillis() == 0 ? FIRST : MessageCodec.FORMAT;
             case ShardMessage.Watch watch -> FIRST;
             case ShardMessage.Published published -> FIRST;
             case ShardMessage.Pace pace -> Formats.PACED_HISTORIES;

@@ -264,8 +264,9 @@ final class PlaneComponents {
                         hints,
                         outboxStore,
                         (partition, entry, time) -> !indexes.isUndelivered(partition, entry, time),
-                        (partition, event) -> !indexCheckTrigger.isAboutToRequest(event.cluster())
-                                && indexes.isChecked(partition, event.cluster()),
+                        indexCheckTrigger,
+                        indexes,
+                        purge,
                         exchanges.initiator()::catchUpWith,
                         (then, command, event) -> reads.load(
                                 List.of(command.key()),

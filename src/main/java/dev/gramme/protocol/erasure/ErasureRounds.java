@@ -1,5 +1,6 @@
 package dev.gramme.protocol.erasure;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Hashes;
@@ -26,13 +27,15 @@ public final class ErasureRounds {
      * @param isIntact whether none of its partitions is incomplete
      * @param upheavals see {@link ErasableFiles#upheavals}
      */
-    public record Situation(ClusterView view, Now now, boolean isIntact, long upheavals, boolean hasQuarantine) {}
+    public record Situation(
+            ClusterView view, Catalogue buckets, Now now, boolean isIntact, long upheavals, boolean hasQuarantine) {}
 
     /** Any number but 0 will do until the step has counted its partitions. */
     private static final StepProgress NOT_BEGUN = new StepProgress(1, List.of());
 
     private final NodeId self;
     private final ErasureSchedule schedule;
+    private final CatalogueHash catalogue = new CatalogueHash();
     private Watermark watermark;
     private List<Hold> obstacles = List.of();
     private List<Hold> remains = List.of();
@@ -73,7 +76,7 @@ public final class ErasureRounds {
     }
 
     public ErasureReport report() {
-        return new ErasureReport(watermark, round, obstacles, remains);
+        return new ErasureReport(watermark, round, obstacles, remains, catalogue.hash());
     }
 
     /** An operator asks for a round that begins at this time or later. */
@@ -151,6 +154,9 @@ public final class ErasureRounds {
             found.add(Hold.of(Hold.Cause.QUARANTINE, self.name()));
         }
         obstacles = List.copyOf(found);
+        boolean isComparing = round != null && round.step() == ErasureStep.COMPARE;
+        catalogue.follow(
+                isComparing && view.topology().settled().members().containsKey(self) ? situation.buckets : null);
     }
 
     private boolean hasChanged(ErasureReport.Round joined, Situation situation) {
@@ -220,7 +226,10 @@ public final class ErasureRounds {
         if (index > 0 && !haveDone(peers, own, ErasureStep.values()[index - 1])) {
             // A node has left the round, or has restarted. The later steps here may rest on one that it has lost.
             round = null;
-        } else if (isComplete && own.hasDone(own.step()) && haveDone(peers, own, own.step())) {
+        } else if (isComplete
+                && own.hasDone(own.step())
+                && haveDone(peers, own, own.step())
+                && haveSameBuckets(peers, own)) {
             if (own.step() == ErasureStep.CONFIRM) {
                 conclude(own, peers);
             } else {
@@ -229,6 +238,19 @@ public final class ErasureRounds {
                         new StepProgress(NOT_BEGUN.left(), own.progress().remains()));
             }
         }
+    }
+
+    /** A change of a bucket may hide values. A peer that has left the step has seen all members agree. */
+    private boolean haveSameBuckets(List<ErasureReport> peers, ErasureReport.Round own) {
+        return own.step() != ErasureStep.COMPARE
+                || peers.stream()
+                        .anyMatch(peer -> Objects.requireNonNull(peer.round()).step() != ErasureStep.COMPARE)
+                || Stream.concat(Stream.of(report()), peers.stream())
+                                .mapToLong(ErasureReport::catalogue)
+                                .filter(hash -> hash != 0)
+                                .distinct()
+                                .count()
+                        == 1;
     }
 
     private static boolean haveDone(List<ErasureReport> peers, ErasureReport.Round own, ErasureStep step) {

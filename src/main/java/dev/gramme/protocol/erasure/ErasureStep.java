@@ -4,15 +4,22 @@ package dev.gramme.protocol.erasure;
 public enum ErasureStep {
     /** Delivers the hints, which may be all that is stored of a delete, and the outbox. */
     DELIVER,
-    /** Fetches what the other owners have, so that no replica has missed a delete. */
+    /**
+     * Fetches what the other owners have, so that no replica has missed a delete. It ends when all members also have
+     * the same bucket properties, with every request for an index check that is due.
+     */
     COMPARE,
-    /** Delivers the index updates and notices that the repairs have caused. */
+    /** Waits for the requested index checks, which may find stale entries. */
+    CHECK_INDEXES,
+    /** Delivers the index updates and notices that the repairs and checks have caused. */
     DELIVER_REPAIRED,
     /** Reads all states, notes their remains, and forgets those that nothing needs any more. */
     FORGET,
     /** Brings the results to owners that have missed them, or that have got an older state meanwhile. */
     COMPARE_FORGOTTEN,
-    /** Delivers the hints that may have copies of older states. */
+    /** Raises each partition's purge fence, which ends the earlier requests and outdates their delayed messages. */
+    FENCE,
+    /** Delivers what those requests and their hints have left in the outboxes. */
     DELIVER_FORGOTTEN,
     /** Reads the partitions again that had something to forget. */
     AUDIT,

@@ -11,8 +11,12 @@ import dev.gramme.protocol.core.WriteId;
 import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.index.IndexCheckTrigger;
+import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.tombstone.PurgeLimits;
+import dev.gramme.protocol.tombstone.TombstonePurge;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -53,7 +57,9 @@ public final class LoopErasure {
             Hints hints,
             OutboxStore outbox,
             Deliveries deliveries,
-            BiPredicate<Integer, EventContext> areIndexesChecked,
+            IndexCheckTrigger checkRequests,
+            IndexUpkeep indexes,
+            TombstonePurge purge,
             Comparisons comparisons,
             Writer writer,
             BackgroundBudget budget,
@@ -65,10 +71,14 @@ public final class LoopErasure {
     /** The most partitions whose exchanges are requested at once. */
     private static final int MAX_COMPARED = 16;
 
+    /** The most partitions that are fenced at once, which leaves room for the purges of tombstones. */
+    private static final int MAX_FENCED = 8;
+
     private final Parts parts;
     private final LoopPartitions loopPartitions;
     private final SortedSet<Integer> left = new TreeSet<>();
     private final SortedMap<Integer, OutboxWait> outboxes = new TreeMap<>();
+    private final SortedMap<Integer, FenceWait> fences = new TreeMap<>();
     private final List<RemainsScan> scans = new ArrayList<>();
     private final SortedMap<Integer, List<Hold>> remains = new TreeMap<>();
 
@@ -96,9 +106,15 @@ public final class LoopErasure {
         if (!Objects.equals(wanted, task)) {
             begin(wanted, event);
         }
+        // Without purges there are no fences, so a delayed write may bring any old value back into a file.
+        Stream<Hold> unfenced = purges() ? Stream.empty() : Stream.of(Hold.of(Hold.Cause.TOMBSTONES, ""));
         return new StepProgress(
                 left.size() + scans.size(),
-                Hold.combine(remains.values().stream().flatMap(List::stream)));
+                Hold.combine(Stream.concat(unfenced, remains.values().stream().flatMap(List::stream))));
+    }
+
+    private boolean purges() {
+        return parts.purgeAgeMillis < PurgeLimits.NEVER;
     }
 
     private void begin(@Nullable ErasureTask wanted, EventContext event) {
@@ -110,6 +126,7 @@ public final class LoopErasure {
         stepBeganNanos = event.nanos();
         left.clear();
         outboxes.clear();
+        fences.clear();
         scans.clear();
         if (wanted != null) {
             for (int partition :
@@ -137,15 +154,26 @@ public final class LoopErasure {
         }
         switch (task.step()) {
             case DELIVER, DELIVER_REPAIRED, DELIVER_FORGOTTEN -> poll(this::isDelivered, Integer.MAX_VALUE, event);
-            case COMPARE, COMPARE_FORGOTTEN -> poll(this::isCompared, MAX_COMPARED, event);
+            case COMPARE ->
+                poll(
+                        (partition, at) -> isCompared(partition, at) && parts.checkRequests.hasRequestedAll(at),
+                        MAX_COMPARED,
+                        event);
+            case CHECK_INDEXES ->
+                poll((partition, at) -> parts.indexes.isChecked(partition, at.cluster()), Integer.MAX_VALUE, event);
+            case COMPARE_FORGOTTEN -> poll(this::isCompared, MAX_COMPARED, event);
+            case FENCE -> {}
             case FORGET, AUDIT, AUDIT_HEADS, AUDIT_PAGES -> scan(task, event);
             case FILES, CONFIRM -> left.clear();
         }
     }
 
-    /** The part of a tick that causes writes through coordinators. */
+    /** The part of a tick that causes writes through coordinators and purges. */
     public void sendCommands(EventContext event) {
         scans.forEach(scan -> scan.sendCommands(event));
+        if (task != null && task.step() == ErasureStep.FENCE) {
+            poll(this::isFenced, MAX_FENCED, event);
+        }
     }
 
     private void poll(BiPredicate<Integer, EventContext> isDone, int maxWaiting, EventContext event) {
@@ -162,13 +190,20 @@ public final class LoopErasure {
         }
     }
 
-    /** A former owner hands its replica off and drops it. An index check may be about to remove a stale entry. */
+    /** A former owner hands its replica off and drops it. */
     private boolean isDelivered(int partition, EventContext event) {
         return outboxes.computeIfAbsent(partition, first -> new OutboxWait(parts.outbox, parts.deliveries, partition))
                         .isOver()
                 && !parts.hints.hasAny(partition)
-                && (event.cluster().owns(parts.self, partition) || !parts.store.holds(partition))
-                && parts.areIndexesChecked.test(partition, event);
+                && (event.cluster().owns(parts.self, partition) || !parts.store.holds(partition));
+    }
+
+    private boolean isFenced(int partition, EventContext event) {
+        return !purges()
+                || !TombstonePurge.isLeader(
+                        parts.self, partition, event.cluster().view().topology().settled())
+                || fences.computeIfAbsent(partition, first -> new FenceWait(parts.purge, partition))
+                        .isOver(event);
     }
 
     private boolean isCompared(int partition, EventContext event) {

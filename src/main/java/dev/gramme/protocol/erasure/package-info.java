@@ -6,8 +6,9 @@
  * <p>All nodes go through the {@linkplain ErasureStep steps} of a <em>round</em> together, without a leader ({@link
  * ErasureRounds}). The first steps bring every delete from before the round to every owner. Then each node reads its
  * states, forgets what it may, and notes the oldest <em>remains</em> that must stay, such as a tombstone ({@link
- * KeyRemains}). Last it rids its files of all that its states no longer have ({@link ErasableFiles}). The watermark
- * becomes the round's beginning, or the time of the oldest remains on any node.
+ * KeyRemains}). A new purge fence shuts out the writes that are still in flight ({@link FenceWait}). Last, each node
+ * rids its files of all that its states no longer have ({@link ErasableFiles}). The watermark becomes the round's
+ * beginning, or the time of the oldest remains on any node.
  *
  * <p>For example, a round begins on Friday at noon. Ann was deleted on Wednesday, and her tombstone is purged. Bob was
  * deleted on Friday at nine, and his tombstone still has his name. The round erases both values, and the watermark

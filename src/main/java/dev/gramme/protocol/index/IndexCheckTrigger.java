@@ -1,12 +1,13 @@
 package dev.gramme.protocol.index;
 
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.IndexCheckRequest;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
-import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.outbox.OutboxStore;
@@ -14,21 +15,23 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Decides when one data loop {@linkplain dev.gramme.model.bucket.IndexCheckRequest requests a check} of all indexes.
+ * Decides when one data loop {@linkplain IndexCheckRequest requests a check} of all indexes.
  * Entries lie apart from their values, so a loss in one partition may leave wrong entries in any other.
  *
  * <p>A check is due when this node has rebuilt its last partition, when a loss is accepted, and when a ring change ends
  * or is cancelled, because former owners drop their outboxes. It is also due when this node has lost its outbox: only
  * that would have removed the entries of a state that no other owner had. A crash before the catalogue has the request
- * leaves the work to the routine check.
+ * leaves the work to the routine check, or to the next erasure.
  *
  * <p>A check is also due when a former member has handed off entries, perhaps long after the ring change. They may
  * belong to a state that the present owners of the value never had, and so never undo. A restart before the handoff has
- * fallen quiet leaves this check to the routine one too.
+ * fallen quiet has the same effect as that crash.
  */
 public final class IndexCheckTrigger {
     /** A handoff brings many entries, so the request waits until none has come for this long. */
     private static final int QUIET_MILLIS = 5_000;
+
+    private static final int REPEAT_MILLIS = 5_000;
 
     private final NodeId self;
     private final boolean watchesRing;
@@ -37,6 +40,12 @@ public final class IndexCheckTrigger {
     private final BooleanSupplier hasRecovered;
     private Topology topology;
     private boolean isDue;
+    private boolean mayHaveForgotten;
+
+    /** The hybrid logical time of the last request, until the catalogue has it; then 0. */
+    private long awaitedTime;
+
+    private long repeatNanos;
     private boolean hasHintedEntries;
     private long quietNanos;
 
@@ -53,6 +62,7 @@ public final class IndexCheckTrigger {
             Topology topology) {
         this.self = self;
         this.watchesRing = watchesRing;
+        this.mayHaveForgotten = watchesRing;
         this.incomplete = incomplete;
         this.outbox = outbox;
         this.hasRecovered = hasRecovered;
@@ -77,14 +87,24 @@ public final class IndexCheckTrigger {
         topology = next;
     }
 
-    /** Whether this loop will request a check, and has yet to. */
-    public boolean isAboutToRequest(ClusterState cluster) {
-        return (isDue || hasHintedEntries)
-                && cluster.view().serves(self)
-                && cluster.buckets().hasAny(Catalogue.Kind.INDEXED);
+    /**
+     * Whether this loop's catalogue has all its requests, and none is due. An erasure relies on that. So the first call
+     * makes one due, in case the last boot has ended with one, and a request that does not show up is repeated.
+     */
+    public boolean hasRequestedAll(EventContext event) {
+        isDue |= mayHaveForgotten || (awaitedTime != 0 && event.nanos() - repeatNanos >= 0);
+        mayHaveForgotten = false;
+        return !(isDue || hasHintedEntries || awaitedTime != 0)
+                || !event.cluster().view().serves(self)
+                || !event.cluster().buckets().hasAny(Catalogue.Kind.INDEXED);
     }
 
     public void tick(EventContext event) {
+        if (awaitedTime != 0
+                && event.cluster().buckets().list(Catalogue.Kind.INDEXED).stream()
+                        .allMatch(bucket -> IndexCheckRequest.requestedAt(bucket) >= awaitedTime)) {
+            awaitedTime = 0;
+        }
         // This loop has recovered a partition. If another one of the node is still incomplete, a check would come too
         // early, and the loop that recovers the last one will request it.
         isDue |= hasRecovered.getAsBoolean() && isNodeComplete();
@@ -103,6 +123,8 @@ public final class IndexCheckTrigger {
             isDue = !view.isCurrent();
         } else {
             isDue = false;
+            awaitedTime = HybridLogicalClock.firstOf(event.now().wallMillis());
+            repeatNanos = event.nanosIn(REPEAT_MILLIS);
             event.out().requestIndexCheck();
         }
     }

@@ -18,8 +18,14 @@ public sealed interface ShardMessage extends Message {
     /**
      * Tells the shard's publisher that these keys have changed. It answers with a {@link Message.ReplicaPutReply} once
      * they are in pages.
+     *
+     * @param sinceMillis none of the keys was deleted or has expired before this time; 0 if unknown
      */
-    record Changed(long id, Shard shard, List<Key> keys) implements ShardMessage {}
+    record Changed(long id, Shard shard, List<Key> keys, long sinceMillis) implements ShardMessage {
+        public Changed(long id, Shard shard, List<Key> keys) {
+            this(id, shard, keys, /* sinceMillis= */ 0);
+        }
+    }
 
     /** Asks the shard's publisher for one {@link Published}, as soon as there is a page after this one. */
     record Watch(Shard shard, long page) implements ShardMessage {}

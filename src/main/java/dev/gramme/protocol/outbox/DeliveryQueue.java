@@ -97,9 +97,13 @@ public final class DeliveryQueue implements ScanTarget {
 
         /** Adds an entry whose state is only a time, so the disk need not be read. */
         public void add(int partition, Key entry, long wallMillis) {
+            replace(partition, entry, EntryState.absent(HybridLogicalClock.firstOf(wallMillis)));
+        }
+
+        /** Adds an entry that stays on this node, so that its state need not be dated after the one on the disk. */
+        public void replace(int partition, Key entry, EntryState now) {
             PendingUpdate.Id id = new PendingUpdate.Id(partition, entry);
             PendingUpdate update = open.get(id);
-            EntryState now = EntryState.absent(HybridLogicalClock.firstOf(wallMillis));
             add(
                     id,
                     update,

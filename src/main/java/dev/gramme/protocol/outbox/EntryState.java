@@ -14,7 +14,7 @@ import java.util.List;
  * {@link VersionSet} with a single version. All such versions have the same writer ({@code ACTOR}) in their vector
  * clocks, and a counter that follows the time, so the ordinary merge of replicas keeps the later of two states.
  *
- * <p>Change streams queue their pending work in the same form, and use only the time.
+ * <p>Change streams queue their pending work in the same form, and use only the time and the projection.
  *
  * @param time hybrid logical time, at least 1
  * @param expiresMillis when the indexed value expires; 0 for never, and for an absent entry

@@ -147,8 +147,9 @@ final class PurgeParticipant {
         List<Integer> confirmed = new ArrayList<>();
         for (int i = 0; i < Math.min(ask.keys().size(), PurgeRound.KEYS_PER_ROUND.usual()); i++) {
             KeyDigest key = ask.keys().get(i);
-            if (purgeStore.isPurgeable(partition, key, event.now().confirmedMillis(), limits.ageMillis())
-                    && purgeStore.isDurable(key.key())) {
+            if (key.equals(TombstonePurge.NO_KEY)
+                    || (purgeStore.isPurgeable(partition, key, event.now().confirmedMillis(), limits.ageMillis())
+                            && purgeStore.isDurable(key.key()))) {
                 confirmed.add(i);
             }
         }
@@ -262,8 +263,9 @@ final class PurgeParticipant {
                     from, new PurgeReply.Done(commit.id(), ReplicaStatus.OK, commit.fence(), /* committed= */ true));
         } else if (purgeStore.isWritable()) {
             Effects out = event.out();
-            commit.keys().forEach(key -> out.count(MetricEvent.KEY_COLLECTED));
-            journal.purge(from, commit.id(), partition, commit.fence(), commit.keys(), out);
+            List<KeyDigest> keys = commit.keys().contains(TombstonePurge.NO_KEY) ? List.of() : commit.keys();
+            keys.forEach(key -> out.count(MetricEvent.KEY_COLLECTED));
+            journal.purge(from, commit.id(), partition, commit.fence(), keys, out);
         }
     }
 

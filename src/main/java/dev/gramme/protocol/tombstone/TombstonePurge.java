@@ -1,6 +1,7 @@
 package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe.
  */
 public final class TombstonePurge {
+    /** The marker of a round that only raises the fence. Every owner confirms it, and none stores it. */
+    public static final KeyDigest NO_KEY = new KeyDigest(Key.of("#fences", "none"), /* digest= */ 0);
+
     private final NodeId self;
     private final FenceJournal journal;
     private final MissedPurges missedPurges;
@@ -205,8 +209,8 @@ public final class TombstonePurge {
     }
 
     /**
-     * Begins a round whose only key is the marker of a dropped bucket. Returns false if this node can't lead one in
-     * the partition now.
+     * Begins a round whose only key is the marker of a dropped bucket, or {@link #NO_KEY}. Returns false if this node
+     * can't lead one in the partition now.
      */
     public boolean purgeMarker(int partition, KeyDigest marker, Runnable afterCommit, EventContext event) {
         ClusterView view = event.cluster().view();

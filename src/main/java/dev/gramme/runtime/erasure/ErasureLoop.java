@@ -1,6 +1,7 @@
 package dev.gramme.runtime.erasure;
 
 import dev.gramme.api.cluster.ErasureStatus;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -80,6 +81,7 @@ public final class ErasureLoop implements AutoCloseable {
     private final NodeStorage storage;
     private final DataLoops loops;
     private final Supplier<ClusterView> view;
+    private final Supplier<Catalogue> buckets;
     private final ClusterReports reports;
     private final ErasureRounds rounds;
     private final FilePass files;
@@ -104,17 +106,19 @@ public final class ErasureLoop implements AutoCloseable {
 
     public ErasureLoop(
             NodeId self,
-            long afterMillis,
+            ErasureSchedule schedule,
             int partitions,
             NodeStorage storage,
             DataLoops loops,
             Supplier<ClusterView> view,
+            Supplier<Catalogue> buckets,
             ClusterReports reports) {
         this.self = self;
-        this.schedule = new ErasureSchedule(afterMillis);
+        this.schedule = schedule;
         this.storage = storage;
         this.loops = loops;
         this.view = view;
+        this.buckets = buckets;
         this.reports = reports;
         this.saved = storage.erasure().load() instanceof byte[] bytes ? Watermark.decode(bytes) : null;
         boolean isEmpty = storage.storedBytes() == 0 && storage.hints().counts().isEmpty();
@@ -246,7 +250,7 @@ public final class ErasureLoop implements AutoCloseable {
                 .noneMatch(partition -> settled.owns(self, partition)
                         && storage.incompletePartitions().isIncomplete(partition));
         return new ErasureRounds.Situation(
-                now, loops.now(), isIntact, storage.erasure().upheavals(), hasQuarantine);
+                now, buckets.get(), loops.now(), isIntact, storage.erasure().upheavals(), hasQuarantine);
     }
 
     private void publish() {

@@ -65,6 +65,8 @@ record ErasureText(ErasureSchedule schedule, long wallMillis) {
         String activity = switch (round.step()) {
             case DELIVER, DELIVER_REPAIRED, DELIVER_FORGOTTEN -> "delivering hints, index updates and events";
             case COMPARE, COMPARE_FORGOTTEN -> "comparing replicas";
+            case CHECK_INDEXES -> "checking indexes";
+            case FENCE -> "waiting for earlier requests";
             case FORGET, AUDIT, AUDIT_HEADS, AUDIT_PAGES -> "searching for remains";
             case FILES -> "rewriting files";
             case CONFIRM -> "confirming";
@@ -124,7 +126,7 @@ record ErasureText(ErasureSchedule schedule, long wallMillis) {
             case PREVIOUS_RELEASE -> "Upgrade all members; `gramme cluster raise-version` skips the wait that follows.";
             case UNCONFIRMED_TIME -> "Check its clock, and that it reaches a majority.";
             case QUARANTINE -> "Restore what you need from those files, and delete them.";
-            case TOMBSTONES -> hold.untilMillis() == 0 ? "They are never purged with `--collect-after 0`." : "";
+            case TOMBSTONES -> hold.untilMillis() == 0 ? "Nothing is purged with `--collect-after 0`." : "";
             case HIDDEN_SIBLINGS ->
                 hold.untilMillis() == 0 ? "Write or delete the keys that had siblings at the switch." : "";
             case EXPIRED_SIBLINGS, REMOVED_FIELDS ->

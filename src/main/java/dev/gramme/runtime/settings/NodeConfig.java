@@ -40,11 +40,14 @@ public final class NodeConfig {
      */
     public NodeConfig(Function<Setting<?>, Optional<Given>> source) {
         for (Setting<?> setting : Settings.all()) {
-            source.apply(setting).ifPresent(found -> {
-                given.put(setting, new Given(setting.type().withUnit(found.text()), found.from()));
-                values.put(setting, parse(setting, found));
-            });
+            source.apply(setting).ifPresent(found -> set(setting, found));
         }
+        EraseAfter.adjusted(this).ifPresent(derived -> set(Settings.ERASE_AFTER, derived));
+    }
+
+    private void set(Setting<?> setting, Given found) {
+        given.put(setting, new Given(setting.type().withUnit(found.text()), found.from()));
+        values.put(setting, parse(setting, found));
     }
 
     private static Object parse(Setting<?> setting, Given found) {

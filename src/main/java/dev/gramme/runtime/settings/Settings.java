@@ -345,8 +345,8 @@ public final class Settings {
             seconds("0s", "3660d"),
             "7d",
             "Time within which deleted, replaced and expired data is erased from the files of all nodes; 0 erases only"
-                    + " on 'gramme erase'. Allow at least twice --collect-after, and four days with change streams."
-                    + " Must be the same on every node.");
+                    + " on 'gramme erase'. It must be at least twice --collect-after plus two days, and the default rises to"
+                    + " that. With --collect-after 0, it is 0. Must be the same on every node.");
 
     public static final Setting<BackgroundPace> BACKGROUND_PACE = declare(
             "background-pace",

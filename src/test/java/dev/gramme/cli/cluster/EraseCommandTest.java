@@ -96,6 +96,7 @@ class EraseCommandTest {
         assertThat(status(ErasureStatuses.after(1, QUARANTINE, TOMBSTONES)))
                 .contains(ERASED + NEEDS_OPERATOR)
                 .doesNotContain(WAITS);
-        assertThat(status(ErasureStatuses.after(6, QUARANTINE, TOMBSTONES))).contains(ERASED + NEEDS_OPERATOR + WAITS);
+        assertThat(status(ErasureStatuses.after(6.5, QUARANTINE, TOMBSTONES)))
+                .contains(ERASED + NEEDS_OPERATOR + WAITS);
     }
 }

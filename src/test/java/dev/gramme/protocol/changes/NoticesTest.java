@@ -17,6 +17,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
@@ -115,6 +116,29 @@ class NoticesTest implements PartialEffects {
         notices.tick(atSecond(0));
 
         assertThat(sent).singleElement().isInstanceOf(ShardMessage.Changed.class);
+    }
+
+    @Test
+    void a_notice_tells_when_a_late_write_was_made_but_not_when_a_renewed_one_was() {
+        long nowMillis = 9_000_000;
+        EventContext later = new EventContext(cluster, new Now(0, nowMillis), this);
+        VersionSet old = sessionUntil(nowMillis + 1);
+        Key key = Key.of("b", "k");
+
+        for (VersionSet before : List.of(VersionSet.EMPTY, old)) {
+            Mutation.SetState set = new Mutation.SetState(FiveNodes.PARTITION, key, sessionUntil(nowMillis + 2));
+            outbox.apply(notices.entriesFor(set, () -> before, new WriteId(1), later));
+            notices.tick(atSecond(10 * sent.size()));
+            requests.tick(atSecond(10 * sent.size()));
+        }
+
+        assertThat(sent).extracting("sinceMillis").containsExactly(5L, nowMillis);
+    }
+
+    private static VersionSet sessionUntil(long expiresMillis) {
+        Content content = Content.value(Bytes.EMPTY, "").withExpiry(expiresMillis);
+        return VersionSet.EMPTY.put(
+                CausalContext.EMPTY, new Version(new Dot(7, 1), HybridLogicalClock.firstOf(5), content));
     }
 
     @Test

@@ -101,7 +101,7 @@ class UnavailableStreamsTest {
         WaitingKeys waiting = new WaitingKeys();
         waiting.add(
                 FiveNodes.OWNERS.getFirst(),
-                List.of(Key.of("b", "k")),
+                new ShardMessage.Changed(1, SHARD, List.of(Key.of("b", "k"))),
                 any -> {},
                 () -> {},
                 node.now().nanos());

@@ -136,7 +136,9 @@ public final class RandomMessages {
     private ShardMessage aboutShard() {
         Shard shard = new Shard(text(), number(), random.nextInt(64));
         return switch (random.nextInt(5)) {
-            case 0 -> new ShardMessage.Changed(number(), shard, List.of(key(), recordKey()));
+            case 0 ->
+                new ShardMessage.Changed(
+                        number(), shard, List.of(key(), recordKey()), isOfPreviousRelease ? 0 : number() >>> 1);
             case 1 -> new ShardMessage.Watch(shard, number());
             case 2 -> flush(shard);
             case 3 -> new ShardMessage.Flushed(random.nextLong(), shard, random.nextInt(8), 8, random.nextBoolean());

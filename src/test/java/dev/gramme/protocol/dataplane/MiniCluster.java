@@ -1,6 +1,8 @@
 package dev.gramme.protocol.dataplane;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.IndexCheckRequest;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
@@ -25,6 +27,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
@@ -33,6 +36,7 @@ import dev.gramme.protocol.backup.BackupRequest;
 import dev.gramme.protocol.backup.BackupSection;
 import dev.gramme.protocol.backup.restore.RestoreOptions;
 import dev.gramme.protocol.backup.restore.RestoreOutcome;
+import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.core.report.MetricEvent;
@@ -281,6 +285,22 @@ public final class MiniCluster {
     public void bucket(BucketProperties properties) {
         buckets.put(properties.bucket(), properties);
         announceBuckets();
+    }
+
+    public Catalogue catalogue() {
+        return Catalogue.of(buckets);
+    }
+
+    /** Takes the part of the control planes, which put the data planes' requests into the catalogue. */
+    public void grantIndexChecks() {
+        for (List<Object> ofNode : List.copyOf(reports.values())) {
+            if (ofNode.removeIf(ControlEvent.CheckIndexes.class::isInstance)) {
+                catalogue()
+                        .list(Catalogue.Kind.INDEXED)
+                        .forEach(each ->
+                                bucket(IndexCheckRequest.addTo(each, HybridLogicalClock.firstOf(wallMillis()))));
+            }
+        }
     }
 
     public void announceBuckets() {

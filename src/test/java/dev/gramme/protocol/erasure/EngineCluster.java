@@ -60,7 +60,7 @@ final class EngineCluster implements AutoCloseable {
         Fixture.mergeManually(storage);
         Watermark saved =
                 storage.erasure().load() instanceof byte[] bytes ? Watermark.decode(bytes) : Watermark.first(false);
-        ErasureRounds rounds = new ErasureRounds(id, new ErasureSchedule(0), saved);
+        ErasureRounds rounds = new ErasureRounds(id, new ErasureSchedule(0, 0), saved);
         nodes.put(id, new Node(directory, storage, rounds, new FilePass(storage.erasure(), PARTITIONS)));
         planes.planes.put(
                 id,
@@ -149,6 +149,7 @@ final class EngineCluster implements AutoCloseable {
                         ring.owns(id, each) && storage.incompletePartitions().isIncomplete(each));
         return new ErasureRounds.Situation(
                 view(id),
+                planes.catalogue(),
                 planes.now(id),
                 isIntact,
                 storage.erasure().upheavals(),

@@ -2,6 +2,7 @@ package dev.gramme.protocol.erasure;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.StateCodec;
@@ -19,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rounds of erasure over real data planes. A node's files are modelled as every marker that its disk has ever held,
@@ -41,16 +43,26 @@ final class ErasingCluster {
     /** A deliberate bug: nodes report these steps as done without doing them. */
     Set<ErasureStep> skipped = Set.of();
 
+    /** A deliberate bug: nodes overlook the remains of this kind. */
+    Hold.@Nullable Cause overlooked;
+
+    /** The bucket properties of the nodes that are ahead of the others. */
+    final Map<NodeId, Catalogue> catalogues = new HashMap<>();
+
     private final ErasureSchedule schedule;
 
     ErasingCluster(long afterMillis) {
-        this.schedule = new ErasureSchedule(afterMillis);
+        this(afterMillis, PURGE_AGE_MILLIS);
+    }
+
+    ErasingCluster(long afterMillis, long purgeAgeMillis) {
+        this.schedule = new ErasureSchedule(afterMillis, PURGE_AGE_MILLIS);
         this.planes = new MiniCluster(
                 4,
                 4,
                 3,
                 PlaneSettings.builder()
-                        .purges(PurgeLimits.DEFAULT.withAge(PURGE_AGE_MILLIS))
+                        .purges(PurgeLimits.DEFAULT.withAge(purgeAgeMillis))
                         .build(),
                 4);
         for (NodeId node : planes.ids) {
@@ -103,7 +115,10 @@ final class ErasingCluster {
                     && own.report().round().progress().left() > 0) {
                 files.put(node, held(node));
             }
-            own.progressed(skipped.contains(task.step()) ? new StepProgress(0, List.of()) : progress);
+            List<Hold> noticed = progress.remains().stream()
+                    .filter(hold -> hold.cause() != overlooked)
+                    .toList();
+            own.progressed(new StepProgress(progress.left(), noticed));
         }
         own.polled(answers(), situation(node));
     }
@@ -119,6 +134,7 @@ final class ErasingCluster {
     private ErasureRounds.Situation situation(NodeId node) {
         return new ErasureRounds.Situation(
                 planes.view(node),
+                catalogues.getOrDefault(node, planes.catalogue()),
                 planes.now(node),
                 true,
                 upheavals.getOrDefault(node, 0L),

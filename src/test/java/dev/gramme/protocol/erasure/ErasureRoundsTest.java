@@ -72,6 +72,23 @@ class ErasureRoundsTest {
         assertEquals(cluster.watermark(cluster.node(1)).roundMillis(), watermark());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_name_of_a_deleted_key_is_behind_the_watermark_only_if_rounds_overlook_tombstones(boolean overlooks) {
+        cluster = new ErasingCluster(0, /* purgeAgeMillis= */ 60_000);
+        cluster.overlooked = overlooks ? Hold.Cause.TOMBSTONES : null;
+        Key key = Key.of("b", cluster.markers.of("name"));
+        Content delete = Content.delete().withIdempotencyKey(Bytes.utf8("delete"));
+        long deleted = cluster.planes.wallMillis();
+        cluster.planes.put(
+                cluster.node(1), new PutCommand(key, CausalContext.EMPTY, 0, delete, RequestOptions.DEFAULT));
+
+        cluster.erase();
+
+        assertThat(cluster.files.get(cluster.planes.owners(key).getFirst())).containsExactly("name");
+        assertEquals(overlooks, watermark() > deleted);
+    }
+
     @Test
     void a_member_that_is_down_is_named_and_the_request_waits_for_it() {
         cluster.down.add(cluster.node(4));
@@ -189,11 +206,11 @@ class ErasureRoundsTest {
 
     @Test
     void rounds_keep_the_deadline_by_themselves_and_are_no_more_frequent_than_that_needs() {
-        long afterMillis = 21_000;
+        long afterMillis = 60_000;
         cluster = new ErasingCluster(afterMillis);
-        ErasureSchedule schedule = new ErasureSchedule(afterMillis);
+        ErasureSchedule schedule = new ErasureSchedule(afterMillis, ErasingCluster.PURGE_AGE_MILLIS);
         Set<Long> rounds = new TreeSet<>();
-        for (int i = 0; i < 60; i++) {
+        for (int i = 0; i < 80; i++) {
             Key key = Key.of("b", "key " + i);
             cluster.planes.send(
                     cluster.node(1),
@@ -209,7 +226,7 @@ class ErasureRoundsTest {
             rounds.add(watermark.roundMillis());
         }
         rounds.remove(0L);
-        assertThat(rounds).hasSizeBetween(4, 6);
+        assertThat(rounds).hasSize(2);
 
         cluster.down.add(cluster.node(4));
         cluster.runUntil(() -> schedule.isLate(cluster.watermark(cluster.node(1)), cluster.planes.wallMillis()));

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.gramme.model.bucket.BucketDrop;
 import dev.gramme.model.bucket.BucketProperties;
@@ -136,13 +137,13 @@ class HiddenRemainsTest {
     }
 
     @Test
-    void a_requested_index_check_that_can_not_begin_yet_keeps_the_deliveries_open() {
+    void a_requested_index_check_that_can_not_begin_yet_keeps_its_step_open() {
         planes.bucket(indexed());
         planes.sleep(1_000);
         planes.lost = flight -> true;
         planes.bucket(IndexCheckRequest.addTo(indexed(), HybridLogicalClock.firstOf(planes.wallMillis())));
         NodeId inCharge = planes.view().firstWritableOwner(0);
-        ErasureTask task = new ErasureTask(1, planes.wallMillis(), ErasureStep.DELIVER, 0);
+        ErasureTask task = new ErasureTask(1, planes.wallMillis(), ErasureStep.CHECK_INDEXES, 0);
 
         planes.erase(inCharge, task);
         planes.sleep(1_000);
@@ -162,10 +163,16 @@ class HiddenRemainsTest {
         planes.disks.values().forEach(disk -> disk.writable = false);
         planes.sleep(100);
 
-        cluster.erase();
+        ErasureTask task = new ErasureTask(1, planes.wallMillis(), ErasureStep.FORGET, 0);
+        planes.ids.forEach(node -> planes.erase(node, task));
+        planes.sleep(1_000);
 
-        assertThat(watermark()).isZero();
-        assertThat(causes()).containsExactly(Hold.Cause.STREAM_EVENTS, Hold.Cause.DROPPED_DATA);
+        assertThat(StepProgress.sum(planes.ids.stream()
+                                .map(node -> planes.erase(node, task))
+                                .toList())
+                        .remains())
+                .extracting(Hold::cause, Hold::sinceMillis)
+                .containsExactly(tuple(Hold.Cause.STREAM_EVENTS, changed), tuple(Hold.Cause.DROPPED_DATA, 0L));
     }
 
     private static BucketProperties indexed() {

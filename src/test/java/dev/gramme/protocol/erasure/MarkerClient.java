@@ -55,6 +55,10 @@ final class MarkerClient {
     /** Replaces a key's marker, or removes it. Each key is written by one client, which waits for its answer. */
     void write(NodeId at) {
         String bucket = buckets.get(random.nextInt(buckets.size()));
+        if (random.nextInt(8) == 0) {
+            deleteName(at);
+            return;
+        }
         Key key = Key.of(bucket, "key " + random.nextInt(4));
         String label = key + ", write " + ++writes;
         boolean isRemoval = random.nextInt(3) == 0;
@@ -77,11 +81,7 @@ final class MarkerClient {
         } else {
             return;
         }
-        long request = planes.send(at, command);
-        for (int i = 0; i < 300 && !planes.puts.containsKey(request); i++) {
-            sleep.accept(5);
-        }
-        PutOutcome outcome = planes.puts.get(request);
+        PutOutcome outcome = put(at, command);
         String replaced = outcome instanceof PutOutcome.Failed ? null : live.remove(key);
         if (outcome instanceof PutOutcome.Written) {
             Optional.ofNullable(replaced).ifPresent(gone -> removedMillis.put(gone, planes.wallMillis()));
@@ -89,6 +89,25 @@ final class MarkerClient {
                 live.put(key, label);
             }
         }
+    }
+
+    /** Leaves a tombstone whose name is a marker. */
+    private void deleteName(NodeId at) {
+        String label = "name " + ++writes;
+        Content delete = Content.delete().withIdempotencyKey(Bytes.utf8(label));
+        Key key = Key.of("lww", markers.of(label));
+        if (put(at, new PutCommand(key, CausalContext.EMPTY, 0, delete, MiniCluster.options(2, 2, false, 1_000)))
+                instanceof PutOutcome.Written) {
+            removedMillis.put(label, planes.wallMillis());
+        }
+    }
+
+    private PutOutcome put(NodeId at, PutCommand command) {
+        long request = planes.send(at, command);
+        for (int i = 0; i < 300 && !planes.puts.containsKey(request); i++) {
+            sleep.accept(5);
+        }
+        return planes.puts.get(request);
     }
 
     private GetOutcome get(NodeId at, GetCommand command) {

@@ -4,13 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
-import dev.gramme.model.bucket.IndexCheckRequest;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.model.version.HybridLogicalClock;
-import dev.gramme.protocol.controlplane.ControlEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.dataplane.TransitionCluster;
 import dev.gramme.storage.Fixture;
@@ -76,7 +73,7 @@ class WatermarkOnFilesSeedsTest {
         private final TransitionCluster ring;
         private final MarkerClient client;
         private final Set<String> falseClaims = new TreeSet<>();
-        private BucketProperties indexed = BucketProperties.builder("indexed")
+        private final BucketProperties indexed = BucketProperties.builder("indexed")
                 .policy(ConflictPolicy.LAST_WRITE_WINS)
                 .quorums(2, 2)
                 .indexes(Indexes.of(List.of(new Index("a", List.of("/a"), 1, true))))
@@ -256,21 +253,11 @@ class WatermarkOnFilesSeedsTest {
         private void pass(long millis) throws IOException {
             for (long passed = 0; passed < millis; passed += 100) {
                 cluster.sleep(100);
-                grantIndexChecks();
+                planes.grantIndexChecks();
                 for (NodeId id : planes.ids) {
                     cluster.turn(id);
                 }
                 search();
-            }
-        }
-
-        /** Takes the part of the control planes. */
-        private void grantIndexChecks() {
-            for (List<Object> reports : List.copyOf(planes.reports.values())) {
-                if (reports.removeIf(ControlEvent.CheckIndexes.class::isInstance)) {
-                    indexed = IndexCheckRequest.addTo(indexed, HybridLogicalClock.firstOf(planes.wallMillis()));
-                    planes.bucket(indexed);
-                }
             }
         }
 

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.erasure;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.dataplane.DataEffect;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -31,6 +33,15 @@ class WatermarkSeedsTest {
         assertThat(new Run(1, Set.of(ErasureStep.FORGET)).falseClaims()).isNotEmpty();
     }
 
+    @Test
+    void rounds_that_overlook_removed_fields_are_noticed() {
+        assertTrue(IntStream.rangeClosed(1, 4).anyMatch(seed -> {
+            Run run = new Run(seed, Set.of());
+            run.cluster.overlooked = Hold.Cause.REMOVED_FIELDS;
+            return !run.falseClaims().isEmpty();
+        }));
+    }
+
     private static final class Run {
         private final ErasingCluster cluster = new ErasingCluster(0);
         private final MiniCluster planes = cluster.planes;
@@ -45,7 +56,9 @@ class WatermarkSeedsTest {
         }
 
         List<String> falseClaims() {
-            for (int i = 0; i < 1_600 && falseClaims.isEmpty(); i++) {
+            for (int i = 0;
+                    i < (cluster.watermark(cluster.node(1)).millis() > 0 ? 1_600 : 16_000) && falseClaims.isEmpty();
+                    i++) {
                 step();
                 cluster.noteFiles();
                 check();

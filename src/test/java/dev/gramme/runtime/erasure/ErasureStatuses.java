@@ -18,11 +18,11 @@ public final class ErasureStatuses {
 
     private ErasureStatuses() {}
 
-    private static long afterDays(int days) {
-        return WATERMARK + Duration.ofDays(days).toMillis();
+    private static long afterDays(double days) {
+        return WATERMARK + Math.round(days * Duration.ofDays(1).toMillis());
     }
 
-    public static ErasureStatus after(int days, Hold... holds) {
+    public static ErasureStatus after(double days, Hold... holds) {
         return of(days, true, WATERMARK, holds);
     }
 
@@ -31,9 +31,13 @@ public final class ErasureStatuses {
         return of(1, true, afterDays(1), holds);
     }
 
-    static ErasureStatus of(int days, boolean isCurrent, long requestedMillis, Hold... holds) {
+    static ErasureStatus of(double days, boolean isCurrent, long requestedMillis, Hold... holds) {
         Watermark watermark = new Watermark(WATERMARK, WATERMARK, 1, false);
-        return new ErasureText(new ErasureSchedule(Duration.ofDays(7).toMillis()), afterDays(days))
+        return new ErasureText(
+                        ErasureSchedule.of(
+                                Duration.ofDays(7).toMillis(),
+                                Duration.ofDays(1).toMillis()),
+                        afterDays(days))
                 .status(new ClusterErasure(watermark, null, List.of(holds)), isCurrent, requestedMillis);
     }
 }

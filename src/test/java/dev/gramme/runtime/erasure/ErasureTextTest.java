@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 /** Tests what the doctor and the metrics say about erasure. */
 class ErasureTextTest {
     @Test
-    void the_doctor_warns_a_day_before_the_deadline_with_each_hold_and_remedy() {
-        assertThat(ErasureText.problem(ErasureStatuses.after(5, ErasureStatuses.QUARANTINE)))
+    void the_doctor_warns_before_the_deadline_with_each_hold_and_remedy() {
+        assertThat(ErasureText.problem(ErasureStatuses.after(6, ErasureStatuses.QUARANTINE)))
                 .isEmpty();
 
         assertThat(ErasureText.problem(
-                        ErasureStatuses.after(6, ErasureStatuses.QUARANTINE, ErasureStatuses.TOMBSTONES)))
+                        ErasureStatuses.after(6.5, ErasureStatuses.QUARANTINE, ErasureStatuses.TOMBSTONES)))
                 .contains("the deadline for erasing deleted data is 2027-03-08T09:12:40Z; n2 has files in quarantine/;"
                         + " deleted or expired keys wait for their purge since 2027-03-01T09:12:40Z. Restore what you"
                         + " need from those files, and delete them. `gramme erase` runs a round now, and says what"
@@ -33,7 +33,7 @@ class ErasureTextTest {
         ErasureLoop.register(new NodeMetrics(registry), status::get, () -> 4_096);
         assertEquals(List.of(1_803_892_360.5, 0.0, 4_096.0), valuesIn(registry));
 
-        status.set(ErasureStatuses.after(6));
+        status.set(ErasureStatuses.after(6.5));
         assertEquals(List.of(1_803_892_360.5, 1.0, 4_096.0), valuesIn(registry));
 
         status.set(ErasureStatuses.of(1, /* isCurrent= */ false, 0));

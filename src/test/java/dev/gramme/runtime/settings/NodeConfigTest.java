@@ -7,6 +7,7 @@ import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.storage.settings.Durability;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,32 @@ class NodeConfigTest {
                 .isEqualTo(2L << 30);
         assertThat(with(Settings.HINT_MEBIBYTES, "3").describe(Settings.HINT_MEBIBYTES))
                 .isEqualTo(new Given("3m", "a test"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1s, 7d", "60h, 7d", "61h, 170h", "10d, 22d", "0, 0s"})
+    void the_default_deadline_of_erasure_follows_the_age_of_tombstones(String collectAfter, String eraseAfter) {
+        NodeConfig config = with(Settings.COLLECT_AFTER, collectAfter);
+
+        assertThat(config.describe(Settings.ERASE_AFTER).text()).isEqualTo(eraseAfter);
+        assertThat(config.get(Settings.ERASE_AFTER))
+                .isEqualTo(erasing(collectAfter, eraseAfter).get(Settings.ERASE_AFTER));
+    }
+
+    @Test
+    void a_deadline_of_erasure_that_can_not_be_kept_is_refused() {
+        assertThat(erasing("1d", "4d").get(Settings.ERASE_AFTER)).hasDays(4);
+        assertThat(erasing("1d", "0").get(Settings.ERASE_AFTER)).isZero();
+        assertThatThrownBy(() -> erasing("1d", "95h"))
+                .hasMessage(
+                        "--erase-after 95h (a test) can't be kept: tombstones stay for --collect-after 1d, and the"
+                                + " events of change streams a day longer. Set it to 4d or more, and run 'gramme erase' to erase sooner");
+        assertThatThrownBy(() -> erasing("0", "7d")).hasMessageContaining("--collect-after 0 keeps the names");
+    }
+
+    private static NodeConfig erasing(String collectAfter, String eraseAfter) {
+        Map<Setting<?>, String> texts = Map.of(Settings.COLLECT_AFTER, collectAfter, Settings.ERASE_AFTER, eraseAfter);
+        return new NodeConfig(setting -> Given.of(texts.get(setting), "a test"));
     }
 
     @Test
