@@ -13,6 +13,7 @@ import dev.gramme.sim.changes.OnlyUnorderedWritesAreSaved;
 import dev.gramme.sim.changes.StreamedBucket;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.ClusterConverges;
+import dev.gramme.sim.checks.ErasuresFinish;
 import dev.gramme.sim.checks.ReachableQuorumsSucceed;
 import dev.gramme.sim.checks.UpkeepRunsByItself;
 import dev.gramme.sim.checks.VersionRisesSafely;
@@ -166,6 +167,8 @@ public final class Simulation {
         traffic.beginRecreatingTables();
         faultInjector.begin();
         SteadyClient.begin(cluster);
+        ErasuresFinish erasures = new ErasuresFinish(cluster);
+        erasures.begin();
         traffic.runFor(cluster.scenario().faultSeconds() * Timeline.SECOND);
         if (awaited != null && reportsEarly(awaited)) {
             return;
@@ -184,6 +187,9 @@ public final class Simulation {
         faultInjector.ringChanges().awaitRemovals();
         report(RestoresFinish.class, faultInjector.restores().await());
         traffic.awaitBackgroundWork();
+        if (cluster.scenario().has(Feature.ERASURE)) {
+            report(ErasuresFinish.class, erasures.finish());
+        }
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());
         streamed.forEach(bucket -> report(StreamsShowEveryChange.class, bucket.check()));
         unorderedWrites.ifPresent(checker -> report(OnlyUnorderedWritesAreSaved.class, checker.check()));

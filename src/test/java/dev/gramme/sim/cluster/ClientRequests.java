@@ -20,6 +20,7 @@ import dev.gramme.protocol.dataplane.DataEffect;
 import dev.gramme.protocol.dataplane.DataEvent;
 import dev.gramme.protocol.dataplane.DataPlane;
 import dev.gramme.protocol.dataplane.Explanation;
+import dev.gramme.protocol.erasure.StepProgress;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.history.Bucket;
 import java.util.HashSet;
@@ -45,6 +46,7 @@ final class ClientRequests {
     private final PendingRequests<BackupReply> backups = new PendingRequests<>();
     private final PendingRequests<SnapshotReply> snapshots = new PendingRequests<>();
     private final PendingRequests<RestoreOutcome> restores = new PendingRequests<>();
+    private final PendingRequests<StepProgress> erasures = new PendingRequests<>();
     /**
      * Idempotency keys of the puts that other nodes coordinate. Those nodes must answer them before they report that
      * they have caught up.
@@ -97,6 +99,11 @@ final class ClientRequests {
 
     long restore(int loop, Consumer<RestoreOutcome> requester) {
         restores.add(++lastId, loop, requester);
+        return lastId;
+    }
+
+    long erase(int loop, Consumer<StepProgress> requester) {
+        erasures.add(++lastId, loop, requester);
         return lastId;
     }
 
@@ -189,6 +196,7 @@ final class ClientRequests {
             case BackupReply reply -> answer(done, backups.remove(request), reply);
             case SnapshotReply reply -> answer(done, snapshots.remove(request), reply);
             case RestoreOutcome restore -> answer(done, restores.remove(request), restore);
+            case StepProgress progress -> answer(done, erasures.remove(request), progress);
             default -> throw new IllegalStateException("no request has such an outcome: " + done);
         }
     }
@@ -214,7 +222,8 @@ final class ClientRequests {
                 + commands.count()
                 + backups.count()
                 + snapshots.count()
-                + restores.count();
+                + restores.count()
+                + erasures.count();
     }
 
     /** Returns whether a loop coordinates an unanswered request that began under an older topology. */

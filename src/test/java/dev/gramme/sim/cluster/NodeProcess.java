@@ -51,6 +51,8 @@ import dev.gramme.protocol.dataplane.background.BackgroundController;
 import dev.gramme.protocol.dataplane.background.BackgroundPace;
 import dev.gramme.protocol.dataplane.reads.DiskRead;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.erasure.ErasureTask;
+import dev.gramme.protocol.erasure.StepProgress;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
@@ -429,6 +431,20 @@ public final class NodeProcess {
         };
         for (int loop = 0; loop < planes.size(); loop++) {
             post(loop, new DataEvent.Snapshot(requests.snapshot(loop, collect), id, step, maxBytes));
+        }
+    }
+
+    /** Has all loops work on a step of an erasure, or stop. */
+    public void erase(@Nullable ErasureTask task, Consumer<StepProgress> answer) {
+        List<StepProgress> parts = new ArrayList<>();
+        Consumer<StepProgress> collect = part -> {
+            parts.add(part);
+            if (parts.size() == planes.size()) {
+                answer.accept(StepProgress.sum(parts));
+            }
+        };
+        for (int loop = 0; loop < planes.size(); loop++) {
+            post(loop, new DataEvent.Erase(requests.erase(loop, collect), task));
         }
     }
 

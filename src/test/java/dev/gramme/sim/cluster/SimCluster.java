@@ -177,6 +177,7 @@ public final class SimCluster {
                 || workload.equals(Workload.STRONG)
                 || workload.equals(Workload.HISTORY)
                 || workload.equals(Workload.BANK)
+                || scenario.has(Feature.ERASURE)
                 || random.fork("collecting").chance(0.4);
         this.bulkDeleter = scenario.has(Feature.BACKGROUND_DELETES) ? new BulkDeleter(this) : null;
     }

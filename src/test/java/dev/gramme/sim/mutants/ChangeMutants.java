@@ -87,7 +87,7 @@ final class ChangeMutants {
                     .toList();
             return keys.isEmpty()
                     ? delivered(self, all)
-                    : new DataEffect.Send(to, new ShardMessage.Changed(all.id(), all.shard(), keys));
+                    : new DataEffect.Send(to, new ShardMessage.Changed(all.id(), all.shard(), keys, all.sinceMillis()));
         }
     }
 

@@ -61,6 +61,8 @@ public enum Feature {
     SMALL_KNOBS,
     /** The plain buckets have an R and W of 1 or N, which requests leave to them. */
     BUCKET_QUORUMS,
+    /** Rounds of erasure follow each other, and tombstones are purged after seconds. */
+    ERASURE,
     /** The busiest plain keys begin with dozens of actors, and clients write them many times without a read. */
     LONG_CONTEXTS;
 

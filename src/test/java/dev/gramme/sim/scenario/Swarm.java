@@ -39,6 +39,7 @@ public final class Swarm {
             Map.entry(Feature.TINY_QUEUES, 0.04),
             Map.entry(Feature.IDLE_DAY, 0.15),
             Map.entry(Feature.REAL_STORAGE, 0.1),
+            Map.entry(Feature.ERASURE, 0.0),
             Map.entry(Feature.DROPPED_BUCKET, 0.0),
             Map.entry(Feature.FEW_CLIENTS, 0.0),
             Map.entry(Feature.NO_BACKUPS, 0.0));
@@ -142,6 +143,10 @@ public final class Swarm {
         double faultShare = dice.pick(FAULT_SHARES);
         for (Feature feature : drawFeatures(dice, featureShare, isSmall)) {
             scenario = scenario.plus(feature);
+        }
+        // The ledger must know each write of a delete's status, but a round makes its own.
+        if (scenario.has(Feature.BACKGROUND_DELETES) && scenario.has(Feature.ERASURE)) {
+            scenario = scenario.minus(Feature.ERASURE);
         }
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
         faults.removeAll(ON_TOP);
