@@ -1,7 +1,6 @@
 package dev.gramme.protocol.outbox;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
@@ -95,12 +94,7 @@ public final class DeliveryQueue implements ScanTarget {
             add(id, update, update != null ? update.latest : stored(id), state, watcher);
         }
 
-        /** Adds an entry whose state is only a time, so the disk need not be read. */
-        public void add(int partition, Key entry, long wallMillis) {
-            replace(partition, entry, EntryState.absent(HybridLogicalClock.firstOf(wallMillis)));
-        }
-
-        /** Adds an entry that stays on this node, so that its state need not be dated after the one on the disk. */
+        /** Adds an entry that no other node stores, so the disk need not be read to date it. */
         public void replace(int partition, Key entry, EntryState now) {
             PendingUpdate.Id id = new PendingUpdate.Id(partition, entry);
             PendingUpdate update = open.get(id);
