@@ -302,6 +302,10 @@ public final class Fixture {
         storage.engine.compactor.makeManual();
     }
 
+    public static void compactHintsManually(NodeStorage storage) {
+        storage.engine.checkpointer.compactHintsManually();
+    }
+
     public static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> all = Files.walk(from)) {
             for (Path source : all.toList()) {

@@ -67,6 +67,7 @@ public final class Checkpointer implements Runnable {
     private final Checkpoint checkpoint;
     private final CheckpointPace pace;
     private final HintCompaction compaction;
+    private volatile boolean compactsHintsManually;
     private final QuietTime quiet;
     private final SpaceMonitor space;
     /** This thread while it sleeps. */
@@ -176,7 +177,7 @@ public final class Checkpointer implements Runnable {
                 }
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
             }
-            if (!stopping && writer.broken().isEmpty()) {
+            if (!stopping && !compactsHintsManually && writer.broken().isEmpty()) {
                 startHintCompaction();
             }
         }
@@ -328,6 +329,11 @@ public final class Checkpointer implements Runnable {
     /** Rewrites the hint file on the caller's thread. Returns whether that succeeded. */
     public boolean eraseHints() throws IOException {
         return !stopping && compaction.erase();
+    }
+
+    /** Leaves the compaction of the hints to {@link #compactHints} from now on. For tests. */
+    public void compactHintsManually() {
+        compactsHintsManually = true;
     }
 
     /** Compacts the hints if they take {@code times} the space that they need. For tests, which can't wait for it. */

@@ -104,12 +104,14 @@ public final class StateFile {
             int pageBytes,
             String map,
             WriteBuffers buffers) {
+        long versionAtBlock = Long.MIN_VALUE;
         if (version.block() > 0) {
             try {
                 StateFile opened = open(file, name, version.block(), cacheMegabytes, pageBytes, map, buffers);
                 if (opened.fileVersion().equals(version)) {
                     return opened;
                 }
+                versionAtBlock = opened.fileVersion().version();
                 opened.abandon();
             } catch (StoreBrokenException foreign) {
                 if (StoreFailure.of(foreign) != StoreFailure.DAMAGED) {
@@ -119,7 +121,14 @@ public final class StateFile {
                 // noted. Open the newest version instead. If the file is damaged, that shows again.
             }
         }
-        return open(file, name, /* block= */ 0, cacheMegabytes, pageBytes, map, buffers);
+        StateFile found = open(file, name, /* block= */ 0, cacheMegabytes, pageBytes, map, buffers);
+        // The search has missed a later commit, which it never does in a fresh rewrite. Damage may have raised the
+        // numbers of all versions, so that this older one would pass for a rewrite.
+        if (versionAtBlock >= version.version() && found.fileVersion().version() < versionAtBlock) {
+            found.abandon();
+            throw new BrokenFileException(file, "does not have " + version + ", and its newest version is unknown");
+        }
+        return found;
     }
 
     private static StateFile open(
@@ -318,6 +327,18 @@ public final class StateFile {
     public boolean endsBefore(FileVersion version) {
         return version.block() == 0
                 || checked(() -> ((StoreFile) store.getFileStore()).endsBeforeChunk(version.block()));
+    }
+
+    /**
+     * Checks that the file's own B-tree is that of its version: see {@link LivePages}. Call it before any change.
+     *
+     * @throws StoreBrokenException if it is not, or the file can't be read
+     */
+    public void checkPointers() {
+        checked(() -> {
+            LivePages.check(rows.entries(), (StoreFile) store.getFileStore());
+            return true;
+        });
     }
 
     /** Throws the last failure of the disk to read this file, even if the reader has ignored it. */

@@ -113,6 +113,34 @@ abstract class StoreFile extends RandomAccessStore {
         return file instanceof StoreFile store && store.lastChunk != null ? store.lastChunk.block : 0;
     }
 
+    /** Returns 0 if nothing was committed. */
+    final int lastChunkId() {
+        SFChunk last = lastChunk;
+        return last == null ? 0 : last.id;
+    }
+
+    /** Returns what MVStore has recorded about a chunk. */
+    final Map<String, String> fieldsOfChunk(int id) {
+        return DataUtils.parseMap(chunk(id).asString());
+    }
+
+    final ByteBuffer readInChunk(int id, long offset, long length) {
+        SFChunk chunk = chunk(id);
+        // A damaged length must not make the node allocate gigabytes.
+        if (offset + length > Math.min(size(), (long) chunk.len * BLOCK_BYTES)) {
+            throw new IllegalStateException("chunk " + id + " ends before its list of pages");
+        }
+        return readFully((SFChunk) null, chunk.block * BLOCK_BYTES + offset, Math.toIntExact(length));
+    }
+
+    private SFChunk chunk(int id) {
+        SFChunk chunk = getChunks().get(id);
+        if (chunk == null) {
+            throw new IllegalStateException("a pointer leads to the unknown chunk " + id);
+        }
+        return chunk;
+    }
+
     @Override
     protected void readStoreHeader(boolean recoveryMode) {
         SFChunk last = block == 0 ? null : readChunkHeaderOptionally(block);

@@ -230,7 +230,7 @@ public final class HintFile {
         return file;
     }
 
-    /** @throws StoreBrokenException if the file can't be opened, or has lost its end */
+    /** @throws StoreBrokenException if the file can't be opened, has lost its end, or has a wrong pointer */
     private StateFile openWhole() {
         try {
             context.directory().requireMounted();
@@ -247,6 +247,12 @@ public final class HintFile {
             file.abandon();
             throw new StoreBrokenException("the file " + path + " has lost its end: it has " + found
                     + ", and should have at least " + expected);
+        }
+        try {
+            file.checkPointers();
+        } catch (StoreBrokenException broken) {
+            file.abandon();
+            throw broken;
         }
         if (!found.equals(expected)) {
             // The file is newer than expected: a rewrite has taken its place, or its version was not known. That

@@ -50,6 +50,7 @@ class FlippedMetadataTest {
     private static NodeStorage open(Path directory) {
         NodeStorage storage = NodeStorage.open(Fixture.with(Fixture.settings(directory), "test", "n1", 1, 1));
         Fixture.mergeManually(storage);
+        Fixture.compactHintsManually(storage);
         return storage;
     }
 
@@ -61,9 +62,12 @@ class FlippedMetadataTest {
         return Fixture.state(100L + number, "new");
     }
 
-    /** Each commit overwrites a key of the previous one. There are enough of them for a layout with inner pages. */
+    /**
+     * Each commit overwrites a key of the previous one. There are enough of them for a layout with inner pages. The
+     * files are compacted once on the way, and never in the background, whose timing would vary.
+     */
     @BeforeAll
-    static void fill() {
+    static void fill() throws IOException {
         intact = temporary.resolve("intact");
         try (NodeStorage storage = open(intact)) {
             for (int number = 0; number < KEYS; number++) {
@@ -72,6 +76,9 @@ class FlippedMetadataTest {
                     write(storage, number + 1, Fixture.state(1, "old"));
                 }
                 assertThat(storage.checkpoint()).isTrue();
+                if (number == KEYS / 3) {
+                    Fixture.compact(storage);
+                }
             }
         }
     }
