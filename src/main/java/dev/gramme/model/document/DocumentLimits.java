@@ -2,9 +2,7 @@ package dev.gramme.model.document;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +38,7 @@ public final class DocumentLimits {
 
     private static final int SHORT_ARRAY = 1_000;
 
-    private static final String WHAT_TO_DO = ": remove something, or spread it over several keys";
+    static final String WHAT_TO_DO = ": remove something, or spread it over several keys";
 
     private DocumentLimits() {}
 
@@ -89,32 +87,6 @@ public final class DocumentLimits {
             throw new RefusedChangeException(
                     "the document would have " + values + " values; the limit is " + MAX_VALUES + WHAT_TO_DO);
         }
-    }
-
-    /** @throws RefusedChangeException if the leaves that the change leaves alone are already too many for it */
-    public static void checkUntouched(List<Leaf> leaves, Change change) {
-        if (leaves.size() <= MAX_VALUES || change.onlyRemoves()) {
-            return;
-        }
-        // Making an object replaces a value, but leaves the fields of an existing object alone.
-        Set<String> made = new HashSet<>();
-        Set<String> changed = new HashSet<>();
-        for (Operation operation : change.operations()) {
-            (operation instanceof Operation.MakeObject ? made : changed).add(operation.path());
-        }
-        long untouched = leaves.stream()
-                .filter(leaf -> !leaf.equals(Leaf.ROOT) && !made.contains(leaf.path()))
-                .filter(leaf -> !isWithinAny(leaf.path(), changed))
-                .limit(MAX_VALUES + 1)
-                .count();
-        if (untouched > MAX_VALUES) {
-            throw new RefusedChangeException(
-                    "the document would have too many values; the limit is " + MAX_VALUES + WHAT_TO_DO);
-        }
-    }
-
-    private static boolean isWithinAny(String path, Set<String> parents) {
-        return parents.contains(path) || (!path.isEmpty() && isWithinAny(Leaf.parentOf(path), parents));
     }
 
     /** Returns what an object counts towards {@link #checkNesting}. */

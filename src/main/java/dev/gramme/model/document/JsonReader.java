@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,8 @@ public final class JsonReader {
     private final JsonParser parser;
     /** Of all paths so far. Each repeats the names of its parents, so they can be much longer than the JSON. */
     private long pathCharacters;
+
+    private Consumer<Leaf> leafCheck = leaf -> {};
 
     private JsonReader(JsonParser parser) {
         this.parser = parser;
@@ -73,6 +76,14 @@ public final class JsonReader {
     /** Returns the leaves of a document. */
     public static List<Leaf> leaves(Bytes text) {
         return read(text, json -> json.leaves(""));
+    }
+
+    /** As {@link #leaves(Bytes)}, but {@code check} sees each leaf at once, and may end the reading by throwing. */
+    public static List<Leaf> leaves(Bytes text, Consumer<Leaf> check) {
+        return read(text, json -> {
+            json.leafCheck = check;
+            return json.leaves("");
+        });
     }
 
     /** Returns the elements of a compact array, each as compact JSON. */
@@ -195,19 +206,24 @@ public final class JsonReader {
                 // An object follows from the paths of its fields, so only an empty one needs a leaf. The document
                 // itself always gets one, Leaf.ROOT, so that it outlives the removal of its fields.
                 if (path.isEmpty() || leaves.size() == before) {
-                    leaves.add(Leaf.value(path, Leaf.EMPTY_OBJECT));
+                    add(leaves, Leaf.value(path, Leaf.EMPTY_OBJECT));
                 }
             }
             case START_ARRAY -> {
                 List<String> elements = elements();
                 if (isSet(elements)) {
-                    elements.forEach(element -> leaves.add(Leaf.element(path, element)));
+                    elements.forEach(element -> add(leaves, Leaf.element(path, element)));
                 } else {
-                    leaves.add(Leaf.value(path, '[' + String.join(",", elements) + ']'));
+                    add(leaves, Leaf.value(path, '[' + String.join(",", elements) + ']'));
                 }
             }
-            default -> leaves.add(Leaf.value(path, compact()));
+            default -> add(leaves, Leaf.value(path, compact()));
         }
+    }
+
+    private void add(List<Leaf> leaves, Leaf leaf) {
+        leafCheck.accept(leaf);
+        leaves.add(leaf);
     }
 
     private static boolean isSet(List<String> elements) {

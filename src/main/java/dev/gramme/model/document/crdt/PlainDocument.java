@@ -8,6 +8,7 @@ import dev.gramme.model.document.JsonReader;
 import dev.gramme.model.document.Leaf;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.document.Stamp;
+import dev.gramme.model.document.UntouchedValues;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.version.Bytes;
@@ -15,7 +16,6 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,21 +89,18 @@ public final class PlainDocument {
         return new Content(/* tombstone= */ false, json, JSON, metadata, patch.idempotencyKey(), millis);
     }
 
-    /** A strong bucket takes any JSON, so the value may be far too large, and is refused before it is built. */
+    /** A strong bucket takes any JSON, so the value may be far too large, and is refused while it is parsed. */
     private static List<Leaf> leavesOf(Content value, Change change) {
-        List<Leaf> leaves = ifWithinLimits(() -> JsonReader.leaves(value.value()));
-        DocumentLimits.checkUntouched(leaves, change);
-        return ifWithinLimits(() -> {
+        UntouchedValues untouched = new UntouchedValues(change);
+        try {
+            List<Leaf> leaves = JsonReader.leaves(value.value(), untouched::count);
             DocumentLimits.checkNesting(leaves.stream().map(Leaf::path));
             return leaves;
-        });
-    }
-
-    private static List<Leaf> ifWithinLimits(Supplier<List<Leaf>> reading) {
-        try {
-            return reading.get();
         } catch (RefusedChangeException e) {
-            throw RefusedChangeException.notJson(e.isTooLarge() ? " within the limits (" + e.getMessage() + ")" : "");
+            throw untouched.areTooMany()
+                    ? e
+                    : RefusedChangeException.notJson(
+                            e.isTooLarge() ? " within the limits (" + e.getMessage() + ")" : "");
         }
     }
 

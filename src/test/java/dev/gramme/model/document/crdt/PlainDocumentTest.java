@@ -10,9 +10,11 @@ import com.sun.management.ThreadMXBean;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.JsonReader;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
+import dev.gramme.testing.Allocations;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -236,5 +238,20 @@ class PlainDocumentTest {
 
         assertEquals("{\"a\":1,\"large\":0}", changed(json, "{\"set\":{\"/large\":0}}"));
         assertThat(changed(json, "{\"remove\":[\"/a\"]}")).startsWith("{\"large\"");
+    }
+
+    @Test
+    void refusing_a_patch_takes_no_more_work_for_a_value_that_is_further_beyond_the_limit() {
+        assertThat(bytesToRefusePatchOf(80_000)).isLessThan(2 * bytesToRefusePatchOf(8_000));
+    }
+
+    private static long bytesToRefusePatchOf(int fields) {
+        String json =
+                IntStream.range(0, fields).mapToObj(i -> "\"f" + i + "\":1").collect(Collectors.joining(",", "{", "}"));
+        Content value = Content.value(Bytes.utf8(json), "application/json");
+        Action.Patch patch =
+                Change.patch(Bytes.utf8("{\"increment\":{\"/f1\":1}}")).asPatch(Bytes.EMPTY);
+        return Allocations.leastBytesOf(() ->
+                assertThatThrownBy(() -> PlainDocument.changed(value, patch)).hasMessageContaining("too many values"));
     }
 }
