@@ -45,6 +45,10 @@ public record CommandRequest(ReplyTarget replyTarget, KeyCommand command, int pa
         return new CommandRequest(replyTarget, other, partition, needed, deadlineNanos);
     }
 
+    public CommandRequest with(ReplyTarget other) {
+        return new CommandRequest(other, command, partition, needed, deadlineNanos);
+    }
+
     /** Returns null if the key is strong. */
     public @Nullable PutRequest asPlainPut() {
         return command instanceof PutCommand put && !isStrong()

@@ -9,6 +9,7 @@ import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /** The receiver of a put's outcome. It lets an operation answer without knowing where the put came from. */
@@ -39,6 +40,14 @@ public sealed interface ReplyTarget {
         @Override
         public void answer(PutOutcome outcome, EventContext event) {
             then.accept(outcome);
+        }
+    }
+
+    /** An operation on the same data loop that has also forwarded the put, and chooses among the outcomes. */
+    record Forwarder(BiConsumer<PutOutcome, EventContext> then) implements ReplyTarget {
+        @Override
+        public void answer(PutOutcome outcome, EventContext event) {
+            then.accept(outcome, event);
         }
     }
 

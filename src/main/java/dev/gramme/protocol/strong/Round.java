@@ -249,7 +249,7 @@ final class Round extends Operation {
         boolean isPrepared = phase == Phase.PREPARING;
         Poll asked = new Poll(majority, accept, ballot, context.self(), proposal);
         if (open(Phase.ACCEPTING, asked, event) instanceof Acceptor.CastVote own) {
-            taken.forEach(StrongCommand::proposed);
+            taken.forEach(command -> command.proposed(event));
             // Send a delta from the state that the other owners most likely hold. After a Prepare that is the latest
             // one among the promises, which may be later than this node's own.
             asked.send(isPrepared ? StateDeltas.between(latest, proposal) : own.delta(), lastDeadlineNanos(), event);

@@ -72,6 +72,9 @@ final class StrongCommand extends Operation {
     /** Whether some owner may hold a state with this write, or may still propose one. */
     private boolean mayHaveActed;
 
+    /** When the command was first in a proposal of this node. */
+    private long proposedNanos = NEVER;
+
     private boolean answered;
 
     StrongCommand(
@@ -229,10 +232,12 @@ final class StrongCommand extends Operation {
 
     /**
      * Whether the command may go to another proposer now. If this node is the last resort, or may be the only one to
-     * know the command's result, it first waits for the whole replica timeout.
+     * know the command's result, it first waits for the whole replica timeout. For a result, that begins with the
+     * proposal: the time in the queue of a busy key says nothing about this node's disk.
      */
     private boolean mayMove(EventContext event) {
-        long waitedMillis = (event.nanos() - arrivedNanos) / EventContext.NANOS_PER_MILLI;
+        long sinceNanos = holdsResult() && proposedNanos != NEVER ? proposedNanos : arrivedNanos;
+        long waitedMillis = (event.nanos() - sinceNanos) / EventContext.NANOS_PER_MILLI;
         return (mayMoveAtOnce && !holdsResult())
                 || waitedMillis >= context.limits().replicaTimeoutMillis();
     }
@@ -262,7 +267,8 @@ final class StrongCommand extends Operation {
     }
 
     /** Notes that the command is in a proposal, so that it may take effect even if its round fails. */
-    void proposed() {
+    void proposed(EventContext event) {
+        proposedNanos = Math.min(proposedNanos, event.nanos());
         mayHaveActed = true;
     }
 

@@ -26,10 +26,13 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Knobs;
 import dev.gramme.protocol.core.report.MetricEvent;
 import dev.gramme.protocol.dataplane.MiniCluster;
+import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A write returns its result although the key has no room to keep it. */
 class ReturnedItemsTest {
@@ -73,6 +76,62 @@ class ReturnedItemsTest {
         cluster.pass(100);
 
         List.copyOf(held).forEach(flight -> cluster.deliver(proposer, entry, flight.message()));
+
+        assertThat(workIn(cluster.puts.get(request))).isEqualTo(LARGE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_success_without_its_result_waits_for_the_proposer_that_has_timed_out(boolean isSecondProposerAsked) {
+        NodeId asked = isSecondProposerAsked ? cluster.owners(KEY).get(1) : entry;
+        putJob();
+        List<MiniCluster.Flight> held = holdAnswersOfProposer();
+        long request = cluster.send(asked, TAKE.command());
+        cluster.pass(1_000);
+        assertThat(cluster.count(MetricEvent.STRONG_PREPARED)).isGreaterThan(1);
+
+        List.copyOf(held).forEach(flight -> cluster.deliver(proposer, asked, flight.message()));
+
+        assertThat(workIn(cluster.puts.get(request))).isEqualTo(LARGE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_success_is_reported_before_the_deadline_if_its_result_never_comes(boolean isSecondProposerAsked) {
+        putJob();
+        holdAnswersOfProposer();
+        long request = cluster.send(isSecondProposerAsked ? cluster.owners(KEY).get(1) : entry, TAKE.command());
+
+        cluster.pass(TAKE.command().options().timeoutMillis() * 3 / 4);
+
+        assertThat(cluster.puts.get(request)).isInstanceOf(PutOutcome.Written.class);
+    }
+
+    private List<MiniCluster.Flight> holdAnswersOfProposer() {
+        List<MiniCluster.Flight> held = new ArrayList<>();
+        cluster.lost = flight -> flight.from().equals(proposer)
+                && flight.message() instanceof Message.CoordinatePutReply
+                && held.add(flight);
+        return held;
+    }
+
+    @Test
+    void a_write_that_has_queued_for_long_is_not_given_up_for_a_short_stall_of_the_disk() {
+        putJob();
+        List<MiniCluster.Flight> votes = new ArrayList<>();
+        cluster.lost = flight -> flight.to().equals(proposer) && votes.add(flight);
+        cluster.send(
+                proposer,
+                call("ahead", "PUT", Returned.NONE, Map.of("work", LARGE)).command());
+        long request = cluster.send(proposer, TAKE.command());
+        cluster.pass(600);
+
+        cluster.lost = flight -> false;
+        cluster.waitingLog = proposer::equals;
+        votes.forEach(flight -> cluster.deliver(flight.from(), proposer, flight.message()));
+        cluster.pass(100);
+        cluster.waitingLog = node -> false;
+        cluster.pass(100);
 
         assertThat(workIn(cluster.puts.get(request))).isEqualTo(LARGE);
     }

@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Requests for strong keys, even reads, are forwarded to their proposer in the same way. The records of one batch
  * are separate puts that must all reach the same coordinator.
+ *
+ * <p>If two proposers get a write that {@linkplain CommandRequest#returnsResult returns a result}, only the one that
+ * has applied it may know that. A success without the result therefore waits for the other proposer's answer.
  */
 public final class ForwardedCommand extends Operation {
     public static final PutOutcome.Failed UNREACHABLE =
@@ -52,13 +55,16 @@ public final class ForwardedCommand extends Operation {
         PAUSED,
         /** Only an answer, a new view or the deadline can lead on. */
         NO_CANDIDATE_LEFT,
-        /** The outcome is held back while a duplicate may still be taken. */
+        /** This node's proposer has the write and will answer, but a silent candidate may know its result. */
+        PROPOSED_HERE,
+        /** The outcome is held back while a duplicate may still be taken, or until {@code retryNanos} for a result. */
         DECIDED,
         /** The client has its answer, or an operation at this node has taken over. */
         ENDED
     }
 
-    private record Decision(PutOutcome outcome, ForwardAttempt winner) {}
+    /** @param winner null for this node */
+    private record Decision(PutOutcome outcome, @Nullable ForwardAttempt winner) {}
 
     private final CommandRequest request;
     private final CoordinatorContext context;
@@ -71,6 +77,7 @@ public final class ForwardedCommand extends Operation {
     private long hedgeNanos;
     private long retryNanos;
     private boolean isHedged;
+    private boolean awaitsResult;
     private @Nullable Decision decision;
     /** The client's answer if every candidate refuses or can't be reached. */
     private PutOutcome.Failed refusal;
@@ -202,9 +209,12 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
-    /** Returns whether this operation has ended, usually because a new one at this node will answer the client. */
+    /** Returns whether an operation at this node has taken the put. This one then tries no further candidate. */
     private boolean takeHere(EventContext event) {
         candidates.triedHere();
+        if (!candidates.silent().isEmpty() && request.returnsResult()) {
+            return proposeHere(event);
+        }
         PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
         if (refused != null) {
             refused(refused);
@@ -212,6 +222,26 @@ public final class ForwardedCommand extends Operation {
         }
         phase = Phase.ENDED;
         return true;
+    }
+
+    private boolean proposeHere(EventContext event) {
+        // The proposer may answer within this call.
+        phase = Phase.PROPOSED_HERE;
+        CommandRequest own = request.with(new ReplyTarget.Forwarder(this::decidedHere));
+        if (context.proposer().propose(own, /* mayHaveActed= */ true, event, context)
+                instanceof PutOutcome.Failed refused) {
+            phase = Phase.NO_CANDIDATE_LEFT;
+            refused(refused);
+            return false;
+        }
+        return true;
+    }
+
+    private void decidedHere(PutOutcome outcome, EventContext event) {
+        if (phase == Phase.PROPOSED_HERE) {
+            hold(new Decision(outcome, /* winner= */ null), event);
+            context.operations().stepped(this);
+        }
     }
 
     /** Coordinates the put at this node. Returns null if it has begun; else why nothing was written. */
@@ -276,10 +306,14 @@ public final class ForwardedCommand extends Operation {
         if (isFinished() || attempt == null || attempt.id != reply.id()) {
             return;
         }
-        if (phase == Phase.DECIDED) {
-            // The loser of a hedge has answered, so it can't act later, and the outcome need not wait for it.
+        if (phase == Phase.DECIDED || phase == Phase.PROPOSED_HERE) {
+            // The candidate has answered, so it can't act later, and the outcome need not wait for it.
             stopWaitingFor(attempt);
-            wake(event);
+            if (reply instanceof Message.CoordinatePutReply late && hasResult(late.outcome())) {
+                hold(new Decision(late.outcome(), attempt), event);
+            } else {
+                wake(event);
+            }
         } else if (reply instanceof Message.Outdated) {
             String detail = from + " has purged tombstones since the put began: try again";
             refused(new PutOutcome.Failed(Failure.UNAVAILABLE, detail));
@@ -360,13 +394,36 @@ public final class ForwardedCommand extends Operation {
             context.hedging().overtaken(candidates.silent().getFirst().node, event.nanos());
         }
         stopWaitingFor(winner);
+        hold(new Decision(outcome, winner), event);
+    }
+
+    private void hold(Decision decided, EventContext event) {
         phase = Phase.DECIDED;
-        decision = new Decision(outcome, winner);
+        decision = decided;
+        // The silent proposer's answer may also have been lost, so it gets only half of the remaining time.
+        retryNanos = event.nanos() + (request.deadlineNanos() - event.nanos()) / 2;
+        awaitsResult = !candidates.silent().isEmpty()
+                && decided.outcome instanceof PutOutcome.Written written
+                && written.returnedValue() == null
+                && request.returnsResult()
+                && candidates.silentNodes().anyMatch(event.cluster().view()::isReadable);
         wake(event);
     }
 
-    /** Returns when the client may learn the outcome: once no duplicate of a hedged write can still be taken. */
+    private boolean hasResult(PutOutcome outcome) {
+        return outcome instanceof PutOutcome.Written written
+                && written.returnedValue() != null
+                && request.returnsResult();
+    }
+
+    /**
+     * Returns when the client may learn the outcome: once no duplicate of a hedged write can still be taken, and no
+     * proposer is expected to send a missing result.
+     */
     private long releaseNanos() {
+        if (awaitsResult && !candidates.silent().isEmpty()) {
+            return Math.min(retryNanos, request.deadlineNanos());
+        }
         boolean isDuplicateLeft =
                 isHedged && !request.isRead() && !candidates.silent().isEmpty();
         return isDuplicateLeft
@@ -435,7 +492,7 @@ public final class ForwardedCommand extends Operation {
     }
 
     private boolean isUndecided() {
-        return phase != Phase.DECIDED && phase != Phase.ENDED;
+        return phase != Phase.PROPOSED_HERE && phase != Phase.DECIDED && phase != Phase.ENDED;
     }
 
     private void stopWaitingFor(ForwardAttempt attempt) {
@@ -484,7 +541,9 @@ public final class ForwardedCommand extends Operation {
         }
         if (phase == Phase.DECIDED) {
             Decision decided = Objects.requireNonNull(decision);
-            candidates.remind(decided.winner, event);
+            if (decided.winner != null) {
+                candidates.remind(decided.winner, event);
+            }
             answer(decided.outcome, event);
         } else if (phase == Phase.PAUSED) {
             endPause(event);
@@ -554,7 +613,7 @@ public final class ForwardedCommand extends Operation {
             case WAITING, PAUSED -> Math.min(retryNanos, request.deadlineNanos());
             case NO_CANDIDATE_LEFT -> request.deadlineNanos();
             case DECIDED -> releaseNanos();
-            case ENDED -> NEVER;
+            case PROPOSED_HERE, ENDED -> NEVER;
         };
     }
 
