@@ -140,8 +140,8 @@ class LoggedDeltasTest {
         VersionSet next = GrowingDocument.next(hedged, 2, WRITE_MILLIS);
         long before = storage.status().logBytes();
         Fixture.persistNow(
-                storage, new Mutation.SetState(PARTITION, KEY, hedged, StateDeltas.ofDocument(state(1), hedged)));
-        Fixture.persistNow(storage, new Mutation.SetState(PARTITION, KEY, next, StateDeltas.ofDocument(hedged, next)));
+                storage, new Mutation.SetState(PARTITION, KEY, hedged, StateDeltas.ofVersions(state(1), hedged)));
+        Fixture.persistNow(storage, new Mutation.SetState(PARTITION, KEY, next, StateDeltas.ofVersions(hedged, next)));
         assertThat(storage.status().logBytes() - before).as("two deltas").isLessThan(1_000);
         recovers(next);
     }

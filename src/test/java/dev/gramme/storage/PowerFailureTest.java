@@ -260,7 +260,7 @@ class PowerFailureTest {
         private void changeDocument(int number) {
             VersionSet before = read(storage, number);
             VersionSet state = GrowingDocument.next(before, ++counter, 0);
-            StateDelta delta = StateDeltas.ofDocument(before, state);
+            StateDelta delta = StateDeltas.ofVersions(before, state);
             deltas += delta == null ? 0 : 1;
             write("k" + number, state, new Mutation.SetState(partition(number), key(number), state, delta));
         }

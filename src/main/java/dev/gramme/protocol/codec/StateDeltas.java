@@ -7,6 +7,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.encoding.SliceWriter;
 import dev.gramme.model.encoding.Slices;
+import dev.gramme.model.ring.ClusterVersion;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
@@ -17,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes, applies and encodes {@linkplain StateDelta deltas}. A write to a strong key or a document often changes a
- * few bytes of a large state. Messages and the commit log then carry only the difference from the previous state, with
- * digests of both, so that a delta is never applied to the wrong one.
+ * few bytes of a large state, and a new sibling leaves the others alone. Messages and the commit log then carry only
+ * the difference from the previous state, with digests of both, so that a delta is never applied to the wrong one.
  *
- * <p>The <i>base</i> is the previous state. A delta repeats the register's two ballots, or the document's new version,
+ * <p>The <i>base</i> is the previous state. A delta repeats the register's two ballots, or else the key's new version,
  * outside its edits, so that they can be read without the base.
  */
 public final class StateDeltas {
@@ -35,11 +36,29 @@ public final class StateDeltas {
 
     private StateDeltas() {}
 
-    /** Whether the state is large enough to be the base or the result of a delta. */
+    /** Whether this is a strong key or a document that is large enough to be the base or the result of a delta. */
     public static boolean isLarge(VersionSet state) {
         return (state.register() != null || hasDocument(state))
                 && StateCodec.sizeHint(state)
                         >= (DocumentState.hasCurrentForm(state) ? MIN_DOCUMENT_BYTES : MIN_STATE_BYTES);
+    }
+
+    /** Whether a write that results in this state should try {@link #ofVersions}. 0.9 expects no delta of siblings. */
+    public static boolean suits(VersionSet state, ClusterVersion version) {
+        return isLarge(state) || (version.hasRisen() && hasLargeSiblings(state));
+    }
+
+    /** A single value has replaced all that its base had. */
+    private static boolean hasLargeSiblings(VersionSet state) {
+        return state.siblings().size() > 1 && hasLargeValues(state);
+    }
+
+    /** A stub has the digest of its value but other bytes, so a digest would not identify a base that has one. */
+    private static boolean hasLargeValues(VersionSet state) {
+        return StateCodec.sizeHint(state) >= MIN_STATE_BYTES
+                && state.register() == null
+                && !hasDocument(state)
+                && !state.hasStubs();
     }
 
     private static boolean hasDocument(VersionSet state) {
@@ -52,7 +71,7 @@ public final class StateDeltas {
     }
 
     /** Like {@link #between}, but null for a strong key, whose deltas only its votes make. */
-    public static @Nullable StateDelta ofDocument(VersionSet base, VersionSet state) {
+    public static @Nullable StateDelta ofVersions(VersionSet base, VersionSet state) {
         StateDelta delta = state.register() == null ? between(base, state) : null;
         // The states may differ only in the checksums of replaced values, which a digest leaves out. The receiver would
         // then take its old state for the new one, and skip the delta. So the whole state must be sent.
@@ -60,11 +79,12 @@ public final class StateDeltas {
     }
 
     /**
-     * Returns null if a delta would save little: a state is small, or the edits exceed a quarter of the new one. Also
-     * null if only one of them has a register.
+     * Returns null if a delta would save little: a state is small, or they share less than a quarter of the new one.
+     * Also null if only one of them has a register.
      */
     public static @Nullable StateDelta between(VersionSet base, VersionSet state) {
-        if (!isLarge(base) || !isLarge(state) || (base.register() == null) != (state.register() == null)) {
+        boolean areLarge = (isLarge(base) && isLarge(state)) || (hasLargeSiblings(state) && hasLargeValues(base));
+        if (!areLarge || (base.register() == null) != (state.register() == null)) {
             return null;
         }
         Slices from = encode(base);
@@ -111,7 +131,7 @@ public final class StateDeltas {
                 .filter(sibling -> !base.context().covers(sibling.dot()))
                 .findFirst()
                 .orElse(state.siblings().getFirst());
-        return StateDelta.ofDocument(baseDigest, digest, added, edits);
+        return StateDelta.ofVersions(baseDigest, digest, added, edits);
     }
 
     /** Returns the new state; null if {@code held} is neither the base nor the new state, or the delta is damaged. */

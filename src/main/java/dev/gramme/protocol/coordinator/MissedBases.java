@@ -5,7 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import java.util.BitSet;
 
 /**
- * Remembers the replicas that could not apply a document's delta, so that the next write sends them the whole state.
+ * Remembers the replicas that could not apply the delta of a put, so that the next write sends them the whole state.
  * If writes overlap, each delta would otherwise arrive before its resent base, and the replica would never catch up.
  * Keys may share a slot, which costs only a larger message.
  */

@@ -427,12 +427,16 @@ public final class Replica implements LocalReplica {
         }
         List<Mutation> logEntry = new ArrayList<>(unordered);
         // The sender's delta leads to its own state. If the merge has another result, the log needs a new delta.
-        StateDelta logged = delta != null && merged.equals(state) ? delta : StateDeltas.ofDocument(owned, merged);
+        StateDelta logged = delta != null && merged.equals(state) ? delta : deltaBetween(owned, merged, event);
         logEntry.add(new Mutation.SetState(partition, key, merged, logged));
         if (pointer != null) {
             logEntry.add(pointer);
         }
         return stateView.write(logEntry, out);
+    }
+
+    private static @Nullable StateDelta deltaBetween(VersionSet base, VersionSet state, EventContext event) {
+        return StateDeltas.suits(state, event.cluster().view().version()) ? StateDeltas.ofVersions(base, state) : null;
     }
 
     /** Merges what a read has found, unless tombstones were purged meanwhile. The client has its answer already. */

@@ -232,8 +232,10 @@ final class VersionWriter {
             PurgeFence fence,
             EventContext event) {
         VersionSet state = made.state().within(event.cluster().retryWindow());
-        StateDelta delta =
-                target.isOwned() && StateDeltas.isLarge(state) ? StateDeltas.ofDocument(held(target), state) : null;
+        StateDelta delta = target.isOwned()
+                        && StateDeltas.suits(state, event.cluster().view().version())
+                ? StateDeltas.ofVersions(held(target), state)
+                : null;
         WriteId writeId = store(target, state, delta, policy, event.out());
         return new WriteResult.Written(
                 writeId, state, delta, made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);

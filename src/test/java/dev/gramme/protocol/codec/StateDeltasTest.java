@@ -11,6 +11,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.Stub;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.StateDelta;
@@ -51,8 +52,22 @@ class StateDeltasTest {
                 SECOND.siblings(),
                 ReplacedWrites.NONE.with(new ReplacedWrite(7, FIRST.latestTime(), new Dot(1, 1), 9)));
 
-        assertThat(StateDeltas.ofDocument(remembering.withoutValueDigests(), remembering))
+        assertThat(StateDeltas.ofVersions(remembering.withoutValueDigests(), remembering))
                 .isNull();
+    }
+
+    @Test
+    void a_base_with_a_stub_has_no_delta_because_its_digest_is_that_of_other_bytes() {
+        VersionSet whole = withSibling(withSibling(VersionSet.EMPTY, 1, WRITE_MILLIS), 2, 0);
+        VersionSet stubbed = Stub.inPlaceOfExpired(whole, WRITE_MILLIS);
+
+        assertThat(StateDeltas.ofVersions(whole, withSibling(whole, 3, 0))).isNotNull();
+        assertThat(StateDeltas.ofVersions(stubbed, withSibling(stubbed, 3, 0))).isNull();
+    }
+
+    private static VersionSet withSibling(VersionSet state, int number, long expiresMillis) {
+        Content value = Content.value(Bytes.utf8(String.valueOf(number).repeat(5_000)), "text/plain");
+        return state.put(CausalContext.EMPTY, new Version(new Dot(1, number), number, value.withExpiry(expiresMillis)));
     }
 
     @Test
@@ -73,6 +88,6 @@ class StateDeltasTest {
     }
 
     private static StateDelta deltaOf(VersionSet base, VersionSet state) {
-        return Objects.requireNonNull(StateDeltas.ofDocument(base, state));
+        return Objects.requireNonNull(StateDeltas.ofVersions(base, state));
     }
 }

@@ -48,7 +48,7 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
     /** Nodes that gave up a hint of the key because its owner stayed away for too long. */
     private final SortedMap<Key, SortedSet<NodeId>> gaveUpHint = new TreeMap<>();
 
-    /** By digest, the contexts of the documents for which deltas may stand. */
+    /** By digest, the contexts of the states for which deltas may stand. */
     private final Map<Long, CausalContext> contexts = new HashMap<>();
 
     public AcknowledgementsAreDurable(SimCluster cluster) {
@@ -80,7 +80,8 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
         }
         Message.ReplicaPut put = request.put();
         if (put.delta() != null && reply.status() == ReplicaStatus.OK) {
-            cluster.reached(RareCase.DELTA_APPLIED);
+            boolean isOfSiblings = Bucket.SIBLINGS.equals(put.key().bucket());
+            cluster.reached(isOfSiblings ? RareCase.SIBLING_DELTA_APPLIED : RareCase.DELTA_APPLIED);
         } else if (reply.status() == ReplicaStatus.LACKS_BASE) {
             cluster.reached(RareCase.DELTA_LACKED_BASE);
         }

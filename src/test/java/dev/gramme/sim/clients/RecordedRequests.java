@@ -84,6 +84,8 @@ public final class RecordedRequests {
                 write.key(), tokens.encode(write.key(), write.seen().clientContext()));
         // Most values that expire are large enough to become stubs.
         String padding = " ".repeat(write.ttlSeconds() > 0 && write.number() % 4 != 0 ? Stub.MIN_BYTES : 0);
+        // The siblings of one key are large enough for deltas.
+        padding += " ".repeat(write.key().equals(cluster.key(Bucket.SIBLINGS, "hot", 0)) ? 4_096 : 0);
         Content content =
                 write.delete() ? Content.delete() : Content.value(Bytes.utf8(write.name() + padding), "text/plain");
         return new PutCommand(

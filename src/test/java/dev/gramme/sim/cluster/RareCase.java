@@ -58,7 +58,9 @@ public enum RareCase {
     DOCUMENT_AGED,
     /** An owner rebuilt a document from a delta. */
     DELTA_APPLIED,
-    /** An owner lacked the base of a document's delta. */
+    /** An owner added a sibling to its others from a delta. */
+    SIBLING_DELTA_APPLIED,
+    /** An owner lacked the base of a put's delta. */
     DELTA_LACKED_BASE,
     /** A client wrote a document back twice in a row with the contexts that its writes had returned. */
     DOCUMENT_SAVED_WITHOUT_READS,

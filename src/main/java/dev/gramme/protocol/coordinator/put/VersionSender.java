@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * another node, or stores it here as a hint, and sets the time after which a silent node counts as late, so that the
  * put turns to a fallback. It also reports the messages in flight and their delays to the loop's {@code PeerLatency}.
  *
- * <p>Of a large document, an owner first gets only a delta. Hints and repeated requests have the whole state.
+ * <p>Of a large document, or of large siblings, an owner first gets only a delta. Hints and repeated requests have the
+ * whole state.
  */
 final class VersionSender {
     /**

@@ -19,7 +19,7 @@ public sealed interface WriteResult {
      * The version is visible at this node, and will soon be durable.
      *
      * @param state what this node holds of the key now
-     * @param delta from what it held before; null unless this is a large document
+     * @param delta from what it held before; null unless the key has a large document or large siblings
      * @param dot the unique id of the version
      * @param time its timestamp, by the hybrid logical clock
      * @param context what the client has seen now, for its next write

@@ -64,7 +64,7 @@ class AgedDocumentTest {
             String item = fields(5, n -> "\"field" + n + "\":\"setting " + (n == 0 ? report : n) + "\"");
             node.patch("{\"set\":{\"\":" + item + "}}", "report " + i);
             if (i >= 300) {
-                StateDelta delta = StateDeltas.ofDocument(before, node.state);
+                StateDelta delta = StateDeltas.ofVersions(before, node.state);
                 bytes += delta == null ? storedBytes() : StateDeltas.sizeHint(delta);
                 assertThat(node.knows("report " + (i - 299))).isTrue();
             }
@@ -119,12 +119,12 @@ class AgedDocumentTest {
         VersionSet before = stored(aged, changes);
         VersionSet[] after = new VersionSet[1];
         long changing = Allocations.bytesOf(() -> after[0] = stored(incremented(aged, changes + 1), changes + 1));
-        StateDelta delta = StateDeltas.ofDocument(before, after[0]);
+        StateDelta delta = StateDeltas.ofVersions(before, after[0]);
         assertThat(StateDeltas.apply(delta, before)).isEqualTo(after[0]);
 
         long size = StateCodec.encode(before).size();
         assertThat(changing).isLessThan(size * 5 / 4);
-        assertThat(Allocations.bytesOf(() -> StateDeltas.ofDocument(before, after[0])))
+        assertThat(Allocations.bytesOf(() -> StateDeltas.ofVersions(before, after[0])))
                 .isLessThan(size / 4);
         assertThat(Allocations.bytesOf(() -> StateDeltas.apply(delta, before))).isLessThan(size * 5 / 4);
     }

@@ -38,7 +38,7 @@ class ChangeCostTest {
                 .with(asked, CausalContext.EMPTY, time, RetryWindow.DEFAULT, 1_000_000 + counter)
                 .content();
         state = before.put(before.context(), new Version(asked.getLast().dot(), time, content));
-        StateDelta delta = StateDeltas.ofDocument(before, state);
+        StateDelta delta = StateDeltas.ofVersions(before, state);
         return delta == null ? content.value().size() : StateDeltas.sizeHint(delta);
     }
 
