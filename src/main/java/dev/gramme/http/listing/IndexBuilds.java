@@ -20,8 +20,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * Finds out whether a new secondary index is complete, so that queries can be refused until then.
  *
  * <p>When its pass has finished, each partition writes a <i>marker</i>, a hidden key that any node can read
- * ({@link PassMarkers}). This class reads the markers that it has not seen yet. Once it has found all, it records in
- * the bucket's properties that the index is built.
+ * ({@link PassMarkers}). Empty partitions share one. This class reads the markers of the partitions that are not known
+ * to be done. Once all are, it records in the bucket's properties that the index is built.
  */
 @ApplicationScoped
 public class IndexBuilds {
@@ -58,9 +58,9 @@ public class IndexBuilds {
                 .transformToUni(partition -> coordinator
                         .get(new GetCommand(markers.of(hidden, partition), RequestOptions.DEFAULT))
                         .invoke(outcome -> {
-                            if (outcome instanceof GetOutcome.Read read
-                                    && !read.visible().values().isEmpty()) {
-                                done.add(partition);
+                            if (outcome instanceof GetOutcome.Read read) {
+                                PassMarkers.builtBy(partition, read.visible()).stream()
+                                        .forEach(done::add);
                             }
                         }))
                 .merge(READS_AT_ONCE)

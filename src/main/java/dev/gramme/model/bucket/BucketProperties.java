@@ -340,7 +340,7 @@ public record BucketProperties(
     }
 
     /** Whether an index has yet to reach {@link TimeOrder#INSTANTS}. DynamoDB sorts all strings by their bytes. */
-    boolean hasIndexToRebuild() {
+    public boolean hasIndexToRebuild() {
         return table == null
                 && indexes.all().stream()
                         .anyMatch(index -> index.isOrdered() && index.timeOrder() != TimeOrder.INSTANTS);

@@ -62,8 +62,12 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** Removes the entries and markers in the range that belong to dropped indexes. */
     record Removal(KeyRange range) implements Step {}
 
-    /** Stores the partition's marker for one index, with a {@linkplain RequestedChecks level}. */
-    record Marker(Key marker, long level) implements Step {}
+    /**
+     * Stores the partition's marker for one index. Consecutive markers share a page.
+     *
+     * @param passed for how many partitions that completes a pass
+     */
+    record Marker(Key marker, MarkerValue value, int passed) implements Step {}
 
     final int partition;
 
@@ -92,6 +96,9 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
 
     /** The updates and questions of the page in progress that have no answer yet. */
     private int waiting;
+
+    /** The steps that end with the page in progress, if it has markers. */
+    private List<Marker> markers = List.of();
 
     private long pagesDone;
     private boolean hasFailed;
@@ -147,8 +154,15 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         backoff.reset();
         pagesDone++;
         done = last;
-        if (last == null && steps.remove() instanceof Marker) {
-            event.out().count(MetricEvent.INDEX_PARTITION_PASSED);
+        if (steps.element() instanceof Marker) {
+            for (Marker marker : markers) {
+                steps.remove();
+                for (int i = 0; i < marker.passed; i++) {
+                    event.out().count(MetricEvent.INDEX_PARTITION_PASSED);
+                }
+            }
+        } else if (last == null) {
+            steps.remove();
         }
     }
 
@@ -185,19 +199,18 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                     }
                 }
             }
-            case Marker marker -> {
-                EntryState now = new EntryState(
-                        HybridLogicalClock.firstOf(event.now().wallMillis()),
-                        /* isPresent= */ true,
-                        /* expiresMillis= */ 0,
-                        RequestedChecks.valueOf(marker.level));
-                addUpdate(
-                        marker.marker,
-                        now.after(store.read(partition, marker.marker).latestTime()),
-                        added);
-            }
+            case Marker first -> markers.forEach(marker -> addMarker(marker, added, event));
         }
         return bytes;
+    }
+
+    private void addMarker(Marker marker, DeliveryQueue.Additions added, EventContext event) {
+        EntryState now = new EntryState(
+                HybridLogicalClock.firstOf(event.now().wallMillis()),
+                /* isPresent= */ true,
+                /* expiresMillis= */ 0,
+                marker.value.encode());
+        addUpdate(marker.marker, now.after(store.read(partition, marker.marker).latestTime()), added);
     }
 
     /** Returns the keys of the next page; null until they are listed and in memory. */
@@ -210,7 +223,14 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                 case Values values -> page(values.range, Math.max(1, size / values.indexes.size()), event);
                 case Doubts doubts -> page(doubts.range, size, event);
                 case Removal removal -> page(removal.range, size, event);
-                case Marker marker -> List.of(marker.marker);
+                case Marker first -> {
+                    markers = steps.stream()
+                            .takeWhile(Marker.class::isInstance)
+                            .limit(size)
+                            .map(Marker.class::cast)
+                            .toList();
+                    yield markers.stream().map(Marker::marker).toList();
+                }
             };
         }
         List<Key> keys = listed;

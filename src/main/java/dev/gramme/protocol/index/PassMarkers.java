@@ -4,12 +4,16 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.outbox.EntryState;
+import java.util.BitSet;
 
 /**
  * Names the <em>markers</em>: hidden keys that record when a {@link Pass} last built or checked a secondary index for
- * one partition. An index is complete once all partitions have a marker. A marker is stored and replicated like an
- * entry of the index, and must lie in the partition that it is about. So its key is the first of "0", "1", "2", ...
- * that hashes into that partition. Its sort key is the name of the hidden bucket that holds the index's entries.
+ * one partition. An index is complete once each partition has a marker, or is {@linkplain EmptyPartitions covered} by
+ * one. A marker is stored and replicated like an entry of the index, and must lie in the partition that it is about. So
+ * its key is the first of "0", "1", "2", ... that hashes into that partition. Its sort key is the name of the hidden
+ * bucket that holds the index's entries.
  */
 public final class PassMarkers {
     private static final String BUCKET = Entries.HIDDEN;
@@ -33,6 +37,14 @@ public final class PassMarkers {
     /** @param hidden the bucket of an index */
     public Key of(String hidden, int partition) {
         return Key.of(BUCKET, new FullName(names[partition], Bytes.utf8(hidden)), names.length);
+    }
+
+    /** Returns the partitions in which the index is built, as far as the state of this partition's marker tells. */
+    public static BitSet builtBy(int partition, VersionSet marker) {
+        EntryState state = EntryState.of(marker);
+        BitSet built = MarkerValue.of(state).covered();
+        built.set(partition, state.isPresent());
+        return built;
     }
 
     /** Returns all markers of a partition. */

@@ -3,9 +3,6 @@ package dev.gramme.protocol.index;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
-import dev.gramme.model.bucket.Indexes;
-import dev.gramme.model.request.BucketPage;
-import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.FullName;
@@ -14,6 +11,7 @@ import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
@@ -28,11 +26,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,9 +52,6 @@ final class Passes {
     /** A pass mostly waits for other nodes, so several take turns. */
     private static final int MAX_AT_ONCE = 4;
 
-    /** The markers in a partition, and the sizes of its buckets of index entries and of its indexed buckets. */
-    private record Stored(KeyPage markers, SortedMap<String, BucketPage.BucketSize> sizes) {}
-
     private final NodeId self;
     private final LoopPartitions loopPartitions;
     private final int partitions;
@@ -69,8 +60,9 @@ final class Passes {
     private final EntryRequests requests;
     private final RoutineChecks routine;
     private final RequestedChecks requested;
+    private final EmptyPartitions empty = new EmptyPartitions();
     private final ArrayDeque<Pass> running = new ArrayDeque<>();
-    private final PolledPage<Stored> listing = new PolledPage<>(BackgroundWork.INDEXES);
+    private final PolledPage<PartitionContents> listing = new PolledPage<>(BackgroundWork.INDEXES);
 
     /** By partition, the buckets whose indexes an operator wants checked. */
     private final Map<Integer, Predicate<String>> repairs = new HashMap<>();
@@ -151,7 +143,11 @@ final class Passes {
     private boolean lacksCheck(BucketProperties bucket, Index index, int partition, ClusterView view) {
         long wantedLevel = RequestedChecks.wantedLevel(bucket, index, partition, view);
         Key marker = markers().of(Entries.bucketOf(bucket.bucket(), index), partition);
-        return wantedLevel > 0 && wantedLevel > RequestedChecks.levelOf(EntryState.of(store.read(partition, marker)));
+        if (wantedLevel == 0) {
+            return false;
+        }
+        return wantedLevel
+                > MarkerValue.of(EntryState.of(store.read(partition, marker))).level();
     }
 
     void tick(BackgroundBudget budget, EventContext event) {
@@ -179,6 +175,12 @@ final class Passes {
                 pagesOfEnded += pass.pagesDone();
             }
         }
+        if (next < partitions) {
+            continueCheck(budget, event);
+        }
+    }
+
+    private void continueCheck(BackgroundBudget budget, EventContext event) {
         while (next < partitions && !isInCharge(next, event.cluster().view())) {
             receivedAsFile.clear(next);
             repairs.remove(next);
@@ -188,6 +190,10 @@ final class Passes {
             // Planning has listed the partition's markers and buckets, which is charged like a few keys.
             budget.used(16L * BackgroundBudget.KEY_COST_BYTES, event.nanos());
             next = loopPartitions.after(next);
+        }
+        if (next >= partitions) {
+            empty.endCheck(markers())
+                    .forEach((partition, steps) -> running.add(new Pass(partition, steps, store, queue, requests)));
         }
     }
 
@@ -237,14 +243,15 @@ final class Passes {
             KeyRange allMarkers = markers().all(partition);
             long wallMillis = event.now().wallMillis();
             List<BucketProperties> indexed = event.cluster().buckets().list(Catalogue.Kind.INDEXED);
-            Stored stored = listing.poll(partition, () -> stored(partition, allMarkers, indexed, wallMillis), event);
+            PartitionContents stored = listing.poll(
+                    partition, () -> PartitionContents.read(store, partition, allMarkers, indexed, wallMillis), event);
             if (stored == null) {
                 return false;
             }
             List<Pass.Step> steps = new ArrayList<>();
-            RoutineChecks.OfPartition checks = routine.of(partition, indexed, stored.sizes, event);
+            RoutineChecks.OfPartition checks = routine.of(partition, indexed, stored.sizes(), event);
             requested.observe(indexed, event.nanos());
-            indexed.forEach(bucket -> addDue(bucket, partition, checks, steps, event));
+            indexed.forEach(bucket -> addDue(bucket, partition, stored, checks, steps, event));
             addRemovals(stored, allMarkers, steps, event);
             reportUnknownIndexes(stored, event);
             repairs.remove(partition);
@@ -266,6 +273,7 @@ final class Passes {
     private void addDue(
             BucketProperties bucket,
             int partition,
+            PartitionContents stored,
             RoutineChecks.OfPartition checks,
             List<Pass.Step> steps,
             EventContext event) {
@@ -275,29 +283,41 @@ final class Passes {
         List<Pass.Step> afterwards = new ArrayList<>();
         for (Index index : bucket.indexes().maintained()) {
             String hidden = Entries.bucketOf(bucket.bucket(), index);
-            Key marker = markers().of(hidden, partition);
-            EntryState passed = EntryState.of(store.read(partition, marker));
+            EntryState passed = EntryState.of(
+                    stored.marked().contains(hidden)
+                            ? store.read(partition, markers().of(hidden, partition))
+                            : VersionSet.EMPTY);
+            MarkerValue marker = MarkerValue.of(passed);
+            empty.markerFound(hidden, marker);
             // An index that was created together with its empty table has no marker, but needs no pass to build it.
-            boolean isBuilt = passed.isPresent() || index.isBuilt();
+            boolean isBuilt = passed.isPresent() || index.isBuilt() || empty.isCovered(hidden, partition);
             long ageMillis =
                     event.now().wallMillis() - HybridLogicalClock.millis(Math.max(passed.time(), index.createdTime()));
-            long level = RequestedChecks.levelOf(passed);
             long wantedLevel = RequestedChecks.wantedLevel(
                     bucket, index, partition, event.cluster().view());
-            boolean isRequested = wantedLevel > level && isCaughtUp(partition, event);
-            if (isRequested || isAsked || !isBuilt || checks.begins(bucket, index, ageMillis)) {
+            boolean isRequested = wantedLevel > marker.level() && isCaughtUp(partition, event);
+            boolean needsOnlyBuild = !isBuilt && !isRequested && !isAsked;
+            if (needsOnlyBuild && stored.withoutValues().contains(hidden) && mayShareMarkers(bucket, event)) {
+                empty.add(hidden, partition);
+            } else if (isRequested || isAsked || !isBuilt || checks.begins(bucket, index, ageMillis)) {
                 due.add(index);
                 // The first pass of a new index has no old entries to question, unless a requested check suspects some.
                 if (isBuilt || isRequested) {
                     afterwards.add(new Pass.Doubts(entriesOf(hidden)));
                 }
-                afterwards.add(new Pass.Marker(marker, isRequested ? wantedLevel : level));
+                MarkerValue renewed = new MarkerValue(isRequested ? wantedLevel : marker.level(), marker.covered());
+                afterwards.add(new Pass.Marker(markers().of(hidden, partition), renewed, /* passed= */ 1));
             }
         }
         if (!due.isEmpty()) {
             steps.add(new Pass.Values(KeyRange.all(bucket.bucket()).in(bucket), due));
             steps.addAll(afterwards);
         }
+    }
+
+    /** 0.9 expects a marker in each partition. So does a {@link RebuildWatch}, which reads only some of them. */
+    private static boolean mayShareMarkers(BucketProperties bucket, EventContext event) {
+        return event.cluster().view().version().hasRisen() && !bucket.hasIndexToRebuild();
     }
 
     private boolean isCaughtUp(int partition, EventContext event) {
@@ -308,12 +328,12 @@ final class Passes {
         return isCaughtUp;
     }
 
-    private static void addRemovals(Stored stored, KeyRange allMarkers, List<Pass.Step> steps, EventContext event) {
-        if (stored.markers.keys().stream()
-                .anyMatch(marker -> Entries.isDropped(marker.name().sort().text(), event.cluster()))) {
+    private static void addRemovals(
+            PartitionContents stored, KeyRange allMarkers, List<Pass.Step> steps, EventContext event) {
+        if (stored.marked().stream().anyMatch(hidden -> Entries.isDropped(hidden, event.cluster()))) {
             steps.add(new Pass.Removal(allMarkers));
         }
-        for (String hidden : stored.sizes.keySet()) {
+        for (String hidden : stored.sizes().keySet()) {
             if (Entries.isHidden(hidden) && Entries.isDropped(hidden, event.cluster())) {
                 steps.add(new Pass.Removal(entriesOf(hidden)));
             }
@@ -321,58 +341,14 @@ final class Passes {
     }
 
     /** The control plane may settle that these are dropped. If it can't yet, the next check reports them again. */
-    private static void reportUnknownIndexes(Stored stored, EventContext event) {
-        Stream.concat(
-                        stored.markers.keys().stream()
-                                .map(marker -> marker.name().sort().text()),
-                        stored.sizes.keySet().stream())
+    private static void reportUnknownIndexes(PartitionContents stored, EventContext event) {
+        Stream.concat(stored.marked().stream(), stored.sizes().keySet().stream())
                 .filter(hidden -> Entries.mayBeDropped(hidden, event.cluster()))
                 .distinct()
                 .forEach(hidden -> event.out()
                         .unknownIndexFound(
                                 Objects.requireNonNull(Entries.indexedBucketOf(hidden)),
                                 Entries.createdTimeOf(hidden)));
-    }
-
-    /** Runs on any thread. */
-    private Stored stored(int partition, KeyRange allMarkers, List<BucketProperties> indexed, long wallMillis) {
-        NavigableSet<String> wanted = new TreeSet<>();
-        indexed.forEach(bucket -> wanted.add(bucket.bucket()));
-        SortedMap<String, BucketPage.BucketSize> sizes = new TreeMap<>();
-        for (String after = ""; after != null; ) {
-            BucketPage page = store.buckets(partition, after);
-            page.buckets().stream()
-                    .filter(size -> Entries.isHidden(size.bucket()) || wanted.contains(size.bucket()))
-                    .forEach(size -> sizes.put(size.bucket(), size));
-            after = page.complete() ? null : nextPage(page.buckets().getLast().bucket(), wanted);
-        }
-        return new Stored(listAll(partition, allMarkers, wallMillis), sizes);
-    }
-
-    /** Returns the name behind which to go on; null at the end. Hidden buckets come before all others. */
-    private static @Nullable String nextPage(String last, NavigableSet<String> wanted) {
-        if (Entries.isHidden(last)) {
-            return last;
-        }
-        String next = wanted.higher(last);
-        if (next == null) {
-            return null;
-        }
-        // A page of buckets begins after a given name. To skip those without an index, continue after a name that sorts
-        // just before the next wanted one.
-        String shortlyBefore = next.substring(0, next.length() - 1);
-        return shortlyBefore.compareTo(last) > 0 ? shortlyBefore : last;
-    }
-
-    /** A store's page may end early, for example among the tombstones of earlier markers. */
-    private KeyPage listAll(int partition, KeyRange range, long wallMillis) {
-        KeyPage page = store.list(partition, range, Indexes.MAX_OF_CLUSTER, wallMillis);
-        List<KeyPage.ListedKey> all = new ArrayList<>(page.keys());
-        while (page.last() instanceof FullName last) {
-            page = store.list(partition, range.behind(last), Indexes.MAX_OF_CLUSTER, wallMillis);
-            all.addAll(page.keys());
-        }
-        return new KeyPage(all, /* last= */ null);
     }
 
     private static KeyRange entriesOf(String hidden) {

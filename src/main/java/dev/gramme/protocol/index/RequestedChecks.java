@@ -5,8 +5,6 @@ import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.IndexCheckRequest;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.outbox.EntryState;
 import java.util.List;
 
 /**
@@ -65,17 +63,5 @@ final class RequestedChecks {
             }
         }
         return hasAll;
-    }
-
-    /** A marker is stored like an entry, and keeps its level where an entry has its projection. */
-    static long levelOf(EntryState marker) {
-        return marker.projection().isEmpty()
-                ? 0
-                : Long.parseLong(marker.projection().text());
-    }
-
-    /** Returns the value of a marker with this level. */
-    static Bytes valueOf(long level) {
-        return level == 0 ? Bytes.EMPTY : Bytes.utf8(Long.toString(level));
     }
 }

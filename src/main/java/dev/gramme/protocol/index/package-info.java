@@ -51,7 +51,8 @@
  * {@linkplain RoutineChecks regularly}, after {@linkplain IndexCheckTrigger each such event}, and when an operator asks
  * for a repair. It adds all entries of its values to the outbox again, and asks the owners of the values whether the
  * entries in its partition are still correct. The first pass builds a new index. Its {@linkplain PassMarkers marker} is
- * stored in the partition itself, so all owners see it, and the index is built when all partitions have one.
+ * stored in the partition itself, so all owners see it, and the index is built when all partitions have one. Partitions
+ * without values need no pass, and {@linkplain EmptyPartitions share a marker}.
  *
  * <p>A pass also removes the entries of dropped indexes. An unknown index counts as dropped only if the bucket's
  * indexes were set after its creation. A merge of concurrent changes can drop a newer one, and a crash can lose the

@@ -31,6 +31,7 @@ import dev.gramme.sim.history.Rollbacks;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -173,8 +174,10 @@ public final class IndexesEqualTheirValues {
 
     private void checkBuilt(String hidden, List<String> remaining) {
         PassMarkers markers = new PassMarkers(cluster.partitions());
+        BitSet built = new BitSet();
         for (int partition = 0; partition < cluster.partitions(); partition++) {
-            if (cluster.mergedState(markers.of(hidden, partition)).values().isEmpty()) {
+            built.or(PassMarkers.builtBy(partition, cluster.mergedState(markers.of(hidden, partition))));
+            if (!built.get(partition)) {
                 remaining.add(hidden + " is not built in partition " + partition);
             }
         }
