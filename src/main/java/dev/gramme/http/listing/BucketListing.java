@@ -119,6 +119,7 @@ public final class BucketListing {
             case ListOutcome.Keys other -> throw new IllegalStateException("not a page of buckets: " + other);
             case ListOutcome.Survey other -> throw new IllegalStateException("not a page of buckets: " + other);
             case ListOutcome.Hinted other -> throw new IllegalStateException("not a page of buckets: " + other);
+            case ListOutcome.DueTables other -> throw new IllegalStateException("not a page of buckets: " + other);
             case ListOutcome.Dots other -> throw new IllegalStateException("not a page of buckets: " + other);
         }
     }

@@ -1,6 +1,7 @@
 package dev.gramme.model.request;
 
 import dev.gramme.model.ring.Key;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,21 @@ public sealed interface ListCommand {
     record ExpiredItems(
             int partition, KeyRange range, int limit, String attribute, long wallMillis, int writerDelayMillis)
             implements ListCommand {}
+
+    /**
+     * Asks which DynamoDB tables may have {@link ExpiredItems} in the partition, so that the others need no request of
+     * their own. This node's replica alone answers.
+     *
+     * @param tables in the order of their buckets; not empty
+     */
+    record DueTables(int partition, List<ExpiringTable> tables, long wallMillis) implements ListCommand {}
+
+    /** @param attribute holds an item's time to live */
+    record ExpiringTable(KeyRange range, String attribute) {
+        public String bucket() {
+            return range.bucket();
+        }
+    }
 
     /**
      * Lists keys of one bucket.

@@ -46,5 +46,11 @@ public sealed interface ListOutcome {
      */
     record Hinted(List<Entry> entries, @Nullable Key last, int owners) implements ListOutcome {}
 
+    /**
+     * @param buckets of the tables that may have expired items
+     * @param searches how many tables had to be searched to find them
+     */
+    record DueTables(List<String> buckets, int searches) implements ListOutcome {}
+
     record Failed(Failure failure, String detail) implements ListOutcome {}
 }

@@ -222,6 +222,7 @@ public final class BackgroundDeletes {
                 case ListOutcome.Buckets other -> throw new IllegalStateException("not the last dots: " + other);
                 case ListOutcome.Survey other -> throw new IllegalStateException("not the last dots: " + other);
                 case ListOutcome.Hinted other -> throw new IllegalStateException("not the last dots: " + other);
+                case ListOutcome.DueTables other -> throw new IllegalStateException("not the last dots: " + other);
             }
         });
     }

@@ -158,6 +158,7 @@ final class DeleteJob {
             case ListOutcome.Buckets other -> throw new IllegalStateException("not a page of keys: " + other);
             case ListOutcome.Survey other -> throw new IllegalStateException("not a page of keys: " + other);
             case ListOutcome.Hinted other -> throw new IllegalStateException("not a page of keys: " + other);
+            case ListOutcome.DueTables other -> throw new IllegalStateException("not a page of keys: " + other);
             case ListOutcome.Dots other -> throw new IllegalStateException("not a page of keys: " + other);
         }
     }

@@ -192,6 +192,7 @@ public final class KeyListing {
                 case ListOutcome.Buckets other -> throw new IllegalStateException("not a page of keys: " + other);
                 case ListOutcome.Survey other -> throw new IllegalStateException("not a page of keys: " + other);
                 case ListOutcome.Hinted other -> throw new IllegalStateException("not a page of keys: " + other);
+                case ListOutcome.DueTables other -> throw new IllegalStateException("not a page of keys: " + other);
                 case ListOutcome.Dots other -> throw new IllegalStateException("not a page of keys: " + other);
             }
         }

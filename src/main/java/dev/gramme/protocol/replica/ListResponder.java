@@ -1,9 +1,5 @@
 package dev.gramme.protocol.replica;
 
-import dev.gramme.model.request.Failure;
-import dev.gramme.model.request.KeyPage;
-import dev.gramme.model.request.ListCommand;
-import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
@@ -12,7 +8,6 @@ import dev.gramme.model.version.PurgeFence;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.background.BackgroundWork;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.message.ListReply;
@@ -123,34 +118,6 @@ final class ListResponder {
             case ListRequest.Hinted hinted -> then.accept(hintListing.answer(hinted, event.cluster()), event);
             case ListRequest.Dots last ->
                 then.accept(replyOrRefusal(request, () -> knownDots(last, event.now())), event);
-        }
-    }
-
-    /** Lists the items of a DynamoDB table in one partition that may have expired, from this node's replica alone. */
-    void answer(long client, ListCommand.ExpiredItems command, EventContext event) {
-        int partition = command.partition();
-        event.out()
-                .reads()
-                .readPage(
-                        partition,
-                        BackgroundWork.EXPIRY,
-                        () -> store.expiryCandidates(
-                                partition, command.range(), command.limit(), command.attribute(), command.wallMillis()),
-                        event,
-                        (page, at) -> at.out().listDone(client, namesIn(page)),
-                        at -> answer(client, command, at));
-    }
-
-    private static ListOutcome namesIn(Supplier<KeyPage> read) {
-        try {
-            KeyPage page = read.get();
-            return new ListOutcome.Keys(
-                    page.keys().stream()
-                            .map(key -> new ListOutcome.Entry(key.name(), null))
-                            .toList(),
-                    page.last());
-        } catch (StoreBrokenException unreadable) {
-            return new ListOutcome.Failed(Failure.UNAVAILABLE, String.valueOf(unreadable.getMessage()));
         }
     }
 

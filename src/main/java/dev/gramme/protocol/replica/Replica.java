@@ -65,6 +65,7 @@ public final class Replica implements LocalReplica {
     private final VersionMinter minter;
     private final VersionWriter versionWriter;
     private final ListResponder listResponder;
+    private final ExpirySearch expirySearch;
     private final BatchReadCheck batchCheck;
 
     public Replica(
@@ -84,6 +85,7 @@ public final class Replica implements LocalReplica {
         this.hints = new HintWriter(self, stateView, stateMerger, hintFences);
         this.minter = new VersionMinter(dots, clock);
         this.versionWriter = new VersionWriter(stateView, hints, stateMerger, minter, new DocumentWriter(minter));
+        this.expirySearch = new ExpirySearch(store);
         this.listResponder = new ListResponder(
                 self,
                 store,
@@ -352,7 +354,12 @@ public final class Replica implements LocalReplica {
 
     @Override
     public void listExpired(long client, ListCommand.ExpiredItems command, EventContext event) {
-        listResponder.answer(client, command, event);
+        expirySearch.items(client, command, event);
+    }
+
+    @Override
+    public void listDueTables(long client, ListCommand.DueTables command, EventContext event) {
+        expirySearch.tables(client, command, event);
     }
 
     /**

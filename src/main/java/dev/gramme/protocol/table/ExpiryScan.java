@@ -31,8 +31,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -47,8 +50,9 @@ import org.jspecify.annotations.Nullable;
  * reads the items from their owners, confirms with a majority that the table still has expiry enabled, and deletes the
  * items on the condition that they are still expired.
  *
- * <p>It works on several partitions at once, and on more when its {@link ReclaimPace} tells it to hurry. The items of a
- * page are handled concurrently, so that they share fsyncs. Anything that fails is left to the next search, which
+ * <p>An {@link ExpirySurvey} first finds the tables and partitions that are worth a listing. The search then works on
+ * several partitions at once, and on more when its {@link ReclaimPace} tells it to hurry. The items of a page are
+ * handled concurrently, so that they share fsyncs. Anything that fails is left to the next search, which
  * {@link TableUpkeep} starts.
  */
 final class ExpiryScan {
@@ -77,7 +81,9 @@ final class ExpiryScan {
     private final ReclaimPace pace;
     private final LongConsumer done;
     private final List<Integer> partitions;
-    private final Iterator<BucketProperties> buckets;
+
+    /** The buckets that are still to be searched, each with its partitions. */
+    private SortedMap<String, List<Integer>> due = new TreeMap<>();
 
     private long reads;
     private long removed;
@@ -108,22 +114,43 @@ final class ExpiryScan {
                 .filter(partition -> self.equals(atStart.firstDeletingOwner(partition)))
                 .boxed()
                 .toList();
-        this.buckets = node.catalogue()
-                .list(Catalogue.Kind.USED, TableBuckets.PREFIX, Integer.MAX_VALUE)
-                .iterator();
     }
 
-    /**
-     * Begins or continues the search. Every chain of callbacks must end here, or {@code done} is never called and no
-     * further search starts.
-     */
-    void nextTable() {
-        while (buckets.hasNext() && !partitions.isEmpty()) {
-            BucketProperties bucket = node.catalogue().get(buckets.next().bucket());
+    void start() {
+        List<ListCommand.ExpiringTable> tables = new ArrayList<>();
+        for (BucketProperties bucket :
+                node.catalogue().list(Catalogue.Kind.USED, TableBuckets.PREFIX, Integer.MAX_VALUE)) {
+            if (expiringTableIn(bucket) instanceof Table table && table.timeToLive() instanceof String attribute) {
+                tables.add(new ListCommand.ExpiringTable(
+                        KeyRange.all(bucket.bucket()).in(bucket), attribute));
+            }
+        }
+        if (tables.isEmpty()) {
+            done.accept(0);
+            return;
+        }
+        client.after(0, now -> new ExpirySurvey(client, partitions, tables, dueMillis(now), this::surveyed).proceed());
+    }
+
+    /** A time to live is given in whole seconds, and an item expires only when that second is over. */
+    private static long dueMillis(Now now) {
+        return now.confirmedMillis() - 1_000;
+    }
+
+    private void surveyed(ExpirySurvey.Result result) {
+        due = result.partitions();
+        reads = result.reads();
+        nextTable();
+    }
+
+    /** Every chain of callbacks must end here, or {@code done} is never called and no further search starts. */
+    private void nextTable() {
+        while (due.pollFirstEntry() instanceof Map.Entry<String, List<Integer>> next) {
+            BucketProperties bucket = node.catalogue().get(next.getKey());
             Table table = expiringTableIn(bucket);
             if (bucket != null && table != null) {
                 // The timer supplies the current time, and keeps the stack from growing with the number of tables.
-                client.after(0, now -> new TableScan(bucket, table, now).beginPartitions());
+                client.after(0, now -> new TableScan(bucket, table, next.getValue(), now).beginPartitions());
                 return;
             }
         }
@@ -178,7 +205,7 @@ final class ExpiryScan {
         private final BucketProperties bucket;
         private final Table table;
         private final String attribute;
-        private final Iterator<Integer> partitionsLeft = partitions.iterator();
+        private final Iterator<Integer> partitionsLeft;
 
         /** The time of the last listing. */
         private Now listed;
@@ -187,7 +214,8 @@ final class ExpiryScan {
         /** Whether the table's definition could not be confirmed. */
         private boolean isGivenUp;
 
-        TableScan(BucketProperties bucket, Table table, Now now) {
+        TableScan(BucketProperties bucket, Table table, List<Integer> duePartitions, Now now) {
+            this.partitionsLeft = duePartitions.iterator();
             this.listed = now;
             this.bucket = bucket;
             this.table = table;
@@ -211,11 +239,14 @@ final class ExpiryScan {
         }
 
         private void list(int partition, KeyRange range) {
-            // A time to live is given in whole seconds, and an item expires only when that second is over.
-            long dueMillis = listed.confirmedMillis() - 1_000;
             client.list(
                     new ListCommand.ExpiredItems(
-                            partition, range, PAGE_ITEMS, attribute, dueMillis, pace.writerDelayMillis(listed.nanos())),
+                            partition,
+                            range,
+                            PAGE_ITEMS,
+                            attribute,
+                            dueMillis(listed),
+                            pace.writerDelayMillis(listed.nanos())),
                     (outcome, now) -> {
                         listed = now;
                         pace.reclaimed(uncounted, now.nanos());

@@ -102,7 +102,7 @@ public final class TableUpkeep {
 
     private void scan(LongConsumer done) {
         String id = self.name() + '/' + bootId + '/' + ++scans;
-        new ExpiryScan(self, id, node, view, client, pace, done).nextTable();
+        new ExpiryScan(self, id, node, view, client, pace, done).start();
     }
 
     /**

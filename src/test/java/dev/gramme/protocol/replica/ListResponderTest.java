@@ -174,7 +174,7 @@ class ListResponderTest extends HeldReads implements HintedStates {
 
     @Test
     void a_failed_search_for_expired_items_is_not_an_empty_page() {
-        responder.answer(1, new ListCommand.ExpiredItems(P, KEYS.range(), 9, "ttl", 1, 0), event());
+        new ExpirySearch(disk).items(1, new ListCommand.ExpiredItems(P, KEYS.range(), 9, "ttl", 1, 0), event());
         spoilNext(event());
         disk.broken = true;
         endAll(event());

@@ -25,6 +25,7 @@ import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.background.ReclaimPace;
 import dev.gramme.protocol.core.client.FaultyClient;
 import dev.gramme.protocol.core.client.InternalClient;
@@ -42,6 +43,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +61,8 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
     private Now.Trust trust = Now.Trust.CONFIRMED;
     private boolean hasMajorityForSettings = true;
     private Runnable beforeWrite = () -> {};
+    private Consumer<ListCommand> beforeListing = command -> {};
+    private Catalogue otherTables = Catalogue.EMPTY;
 
     @BeforeEach
     void writeExpiredItem() {
@@ -145,16 +149,61 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
 
     @Test
     void an_item_stays_if_expiry_is_disabled_during_the_scan() {
-        after(
-                0,
-                now -> after(
-                        0,
-                        later -> after(
-                                0,
-                                listed -> bucket = TableBuckets.properties(BUCKET, ItemWrites.ALWAYS_WRITABLE, true, 1)
-                                        .at(2))));
+        beforeListing = command -> {
+            if (command instanceof ListCommand.ExpiredItems) {
+                bucket = TableBuckets.properties(BUCKET, ItemWrites.ALWAYS_WRITABLE, true, 1)
+                        .at(2);
+            }
+        };
 
         assertThat(survivesScan()).isTrue();
+    }
+
+    @Test
+    void tables_without_items_cost_neither_a_request_nor_a_search_each() {
+        for (int i = 0; i < 200; i++) {
+            addExpiringTable((i % 2 == 0 ? "before" : "trailing") + i);
+        }
+
+        assertThat(survivesScan()).isFalse();
+
+        assertThat(nodes.lists).hasSize(nodes.ring.partitions() + 1);
+        assertThat(nodes.lists.values().stream()
+                        .mapToInt(outcome -> outcome instanceof ListOutcome.DueTables due ? due.searches() : 0)
+                        .sum())
+                .isOne();
+    }
+
+    @Test
+    void a_table_beyond_the_first_page_of_buckets_is_searched() {
+        for (int i = 0; i < 300; i++) {
+            String name = addExpiringTable("before" + i);
+            nodes.disks
+                    .get(self)
+                    .apply(new Mutation.SetState(
+                            nodes.ring.partitionOf(ANN), keyBeside(ANN, name), nodes.held(self, ANN)));
+        }
+        // The other tables have only filled the page, and need not be scanned.
+        beforeListing = command -> otherTables = Catalogue.EMPTY;
+
+        assertThat(survivesScan()).isFalse();
+    }
+
+    /** Returns its bucket. */
+    private String addExpiringTable(String name) {
+        String added = TableBuckets.next(name, false, new TreeMap<>(), 0);
+        Table table = Table.parse(added, bucket.table().text().replace("shop", name));
+        otherTables =
+                otherTables.with(TableBuckets.properties(added, table, true, 1).at(1));
+        return added;
+    }
+
+    private Key keyBeside(Key other, String inBucket) {
+        return IntStream.iterate(0, i -> i + 1)
+                .mapToObj(i -> Key.of(inBucket, "k" + i))
+                .filter(key -> nodes.ring.partitionOf(key) == nodes.ring.partitionOf(other))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -170,7 +219,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
                         new InternalClient(client),
                         new ReclaimPace(1_000),
                         ended::add)
-                .nextTable();
+                .start();
         timeline.runUntil(Timeline.SECOND);
 
         assertThat(ended).hasSize(1);
@@ -210,7 +259,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
 
     private boolean survivesScan() {
         new ExpiryScan(self, "scan", this, nodes::view, new InternalClient(this), new ReclaimPace(1_000), reads -> {})
-                .nextTable();
+                .start();
         timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
         return !nodes.held(self, ANN).values().isEmpty();
     }
@@ -236,6 +285,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
 
     @Override
     public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
+        beforeListing.accept(command);
         after(0, now -> then.accept(nodes.lists.get(nodes.send(self, command)), now));
     }
 
@@ -246,7 +296,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
 
     @Override
     public Catalogue catalogue() {
-        return Catalogue.EMPTY.with(bucket);
+        return otherTables.with(bucket);
     }
 
     @Override

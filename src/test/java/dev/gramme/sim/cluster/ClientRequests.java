@@ -120,7 +120,9 @@ final class ClientRequests {
                 && !Bucket.isStrong(get.command().key())) {
             // A read of a strong key may begin again under a newer topology, here or at its proposer.
             gets.recordStart(get.request(), epoch);
-        } else if (event instanceof DataEvent.ListPage list && !(list.command() instanceof ListCommand.ExpiredItems)) {
+        } else if (event instanceof DataEvent.ListPage list
+                && !(list.command() instanceof ListCommand.ExpiredItems)
+                && !(list.command() instanceof ListCommand.DueTables)) {
             // A search for expired items reads only this node's disk, and counts no owners.
             lists.recordStart(list.request(), epoch);
         }

@@ -84,15 +84,19 @@ final class UpkeepMutants {
             return new ForwardingClient(client) {
                 @Override
                 public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
-                    ListCommand early = command instanceof ListCommand.ExpiredItems items
-                            ? new ListCommand.ExpiredItems(
+                    ListCommand early = switch (command) {
+                        case ListCommand.ExpiredItems items ->
+                            new ListCommand.ExpiredItems(
                                     items.partition(),
                                     items.range(),
                                     items.limit(),
                                     items.attribute(),
                                     items.wallMillis() + 300_000,
-                                    items.writerDelayMillis())
-                            : command;
+                                    items.writerDelayMillis());
+                        case ListCommand.DueTables due ->
+                            new ListCommand.DueTables(due.partition(), due.tables(), due.wallMillis() + 300_000);
+                        default -> command;
+                    };
                     client.list(
                             early,
                             (outcome, now) -> then.accept(outcome, new Now(now.nanos(), now.wallMillis() + 300_000)));

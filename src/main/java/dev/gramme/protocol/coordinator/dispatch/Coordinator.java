@@ -118,6 +118,7 @@ public final class Coordinator {
         switch (command) {
             case ListCommand.Page page -> Pages.start(client, page, event, context);
             case ListCommand.ExpiredItems items -> context.local().listExpired(client, items, event);
+            case ListCommand.DueTables tables -> context.local().listDueTables(client, tables, event);
             case ListCommand.Survey survey -> SurveyOperation.start(client, survey, event, context);
             case ListCommand.Hinted hinted -> HintedOperation.start(client, hinted, event, context);
             case ListCommand.Dots dots -> DotsOperation.start(client, dots, event, context);

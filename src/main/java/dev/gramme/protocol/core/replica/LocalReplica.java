@@ -59,6 +59,9 @@ public interface LocalReplica {
      */
     void listExpired(long client, ListCommand.ExpiredItems command, EventContext event);
 
+    /** As {@link #listExpired}, but answers only which tables may have such items. */
+    void listDueTables(long client, ListCommand.DueTables command, EventContext event);
+
     /**
      * Fixes the time of a client's put, and with it the expiry. The node that the client asked does this once, so that
      * a duplicate that is coordinated late makes a version as old as the request.
