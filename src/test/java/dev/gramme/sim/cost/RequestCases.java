@@ -38,7 +38,7 @@ final class RequestCases {
         client.read(24, 16);
     }
 
-    /** Each write sends all siblings so far. */
+    /** A write sends all siblings so far to an owner that lacks the base of its delta. */
     static void siblings(CostSimulation run) {
         HeavyClient client = new HeavyClient(run, HeavyClient.bucket(ConflictPolicy.SIBLINGS));
         run.measureFromHere();
