@@ -11,6 +11,7 @@ import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
+import dev.gramme.http.rest.DroppedBucketCheck;
 import dev.gramme.http.rest.JsonBody;
 import dev.gramme.http.rest.Preferences;
 import dev.gramme.http.rest.kv.Conditions;
@@ -105,6 +106,7 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
                 Client.check(http, key.bucket(), key.name(), Permission.READ);
             }
             if (!buckets.isStrong(key.bucket())) {
+                DroppedBucketCheck.refuseIfBeingDropped(buckets.properties(key.bucket()));
                 throw ProblemKind.BAD_REQUEST.exception(
                         "the bucket " + key.bucket() + " is always writable, so its keys can't be locked",
                         "Use buckets with the consistency strong, or send a batch, which is not atomic.");

@@ -17,6 +17,7 @@ import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.http.rest.ContentHeaders;
 import dev.gramme.http.rest.ContextHeader;
+import dev.gramme.http.rest.DroppedBucketCheck;
 import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.model.access.Permission;
 import dev.gramme.model.request.KeyRange;
@@ -97,6 +98,7 @@ public final class BulkDeleteRequests {
                 : new KeyRange(bucket, prefix(query, limits.keyBytes()), Bytes.EMPTY).in(buckets.properties(bucket));
         // The read permission is needed too, because the status reveals how many keys were deleted.
         Client.check(http, bucket, range.prefix(), Permission.WRITE, Permission.READ);
+        DroppedBucketCheck.refuseIfBeingDropped(buckets.properties(bucket));
         Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
         return deletes.begin(IdempotencyKeys.nameFor(bucket, idempotencyKey), range)
                 .map(answer -> reply(http, answer, bucket, 202, idempotencyKey));

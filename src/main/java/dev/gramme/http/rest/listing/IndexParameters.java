@@ -1,6 +1,7 @@
 package dev.gramme.http.rest.listing;
 
 import dev.gramme.http.problem.ProblemKind;
+import dev.gramme.http.rest.DroppedBucketCheck;
 import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.http.rest.ValueForm;
@@ -89,6 +90,7 @@ record IndexParameters(
         if (index != null) {
             return index;
         }
+        DroppedBucketCheck.refuseIfBeingDropped(bucket);
         List<String> names = bucket.indexes().all().stream().map(Index::name).toList();
         String detail = name.isEmpty()
                 ? "equals needs the name of an index, as in ?index=city&equals=Rome"

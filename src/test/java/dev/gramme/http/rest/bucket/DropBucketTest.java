@@ -3,12 +3,16 @@ package dev.gramme.http.rest.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.http.RestServer;
+import dev.gramme.model.bucket.BucketDrop;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.protocol.catalogue.StoredBuckets;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -78,6 +82,28 @@ class DropBucketTest {
             assertThat(refusal.statusCode()).isEqualTo(409);
             assertThat(refusal.body()).contains("--collect-after 0");
             assertThat(send("PUT", "/v1/kv/b/ann", "{}").statusCode()).isEqualTo(204);
+        }
+    }
+
+    @Test
+    void requests_that_depend_on_its_properties_say_that_the_bucket_is_being_dropped() throws Exception {
+        BucketProperties dropped =
+                BucketDrop.begin(BucketProperties.builder("b").time(1).build(), 2);
+        try (RestServer server = new RestServer(directory)) {
+            server.node()
+                    .storage()
+                    .saveBuckets(StoredBuckets.encode(List.of(dropped)).array());
+        }
+        // Without purges, the drop never ends.
+        try (RestServer server = new RestServer(directory, Map.of("collect-after", "0"));
+                client) {
+            url = server.url();
+
+            assertThat(List.of(
+                            send("DELETE", "/v1/kv/b?all=true", ""),
+                            send("GET", "/v1/kv/b?index=city&equals=Rome", ""),
+                            send("POST", "/v1/transactions", "[{\"op\":\"delete\",\"bucket\":\"b\",\"key\":\"k\"}]")))
+                    .allSatisfy(answer -> assertThat(answer.body()).contains("bucket-dropped"));
         }
     }
 }
