@@ -20,8 +20,8 @@ import org.awaitility.Awaitility;
  * Runs the examples of a page of the manual against a cluster, and compares their output with the documented one.
  *
  * <p>Three dots stand for omitted text. Contexts, cursors, ids and the current time differ in each run, so a later
- * command gets those that were printed in place of the documented ones. Commands that start nodes or change the ring are left out: other
- * tests run them.
+ * command gets those that were printed in place of the documented ones. Commands that start nodes or change the ring
+ * are left out: other tests run them.
  */
 public final class DocumentedExamples {
     private static final Pattern EXAMPLE = Pattern.compile("(?m)^\\$ (.*)\\n((?:(?!\\$ |```).*\\n)*)");
