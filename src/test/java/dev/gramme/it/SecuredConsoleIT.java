@@ -197,6 +197,7 @@ class SecuredConsoleIT {
     @Test
     @Order(6)
     void a_list_says_that_it_cannot_read_a_key() throws InterruptedException {
+        refusals = "401|503";
         put("/v1/kv/stock/tea", "5");
         signIn(proxy.url(), TestNode.SECRET, "data", "bucket", "stock");
         tab.see("#keys .preview", "5");
