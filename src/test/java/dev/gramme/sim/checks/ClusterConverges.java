@@ -7,6 +7,7 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Stub;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.sim.cluster.NodeProcess;
@@ -237,8 +238,14 @@ public final class ClusterConverges {
      */
     private static SortedMap<Key, VersionSet> compared(SortedMap<Key, VersionSet> states) {
         SortedMap<Key, VersionSet> compared = new TreeMap<>();
-        states.forEach((key, state) ->
-                compared.put(key, Stub.inPlaceOfExpired(state, Long.MAX_VALUE).withoutValueDigests()));
+        states.forEach((key, state) -> {
+            List<Version> stubs = state.siblings().stream()
+                    .map(sibling -> sibling.content().isExpired(Long.MAX_VALUE) ? Stub.ofAnySize(sibling) : sibling)
+                    .toList();
+            compared.put(
+                    key,
+                    new VersionSet(state.context(), stubs, state.replaced(), state.register()).withoutValueDigests());
+        });
         return compared;
     }
 

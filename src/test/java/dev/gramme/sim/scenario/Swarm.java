@@ -39,7 +39,7 @@ public final class Swarm {
             Map.entry(Feature.TINY_QUEUES, 0.04),
             Map.entry(Feature.IDLE_DAY, 0.15),
             Map.entry(Feature.REAL_STORAGE, 0.1),
-            Map.entry(Feature.ERASURE, 0.0),
+            Map.entry(Feature.ERASURE, 0.05),
             Map.entry(Feature.DROPPED_BUCKET, 0.0),
             Map.entry(Feature.FEW_CLIENTS, 0.0),
             Map.entry(Feature.NO_BACKUPS, 0.0));
@@ -144,8 +144,7 @@ public final class Swarm {
         for (Feature feature : drawFeatures(dice, featureShare, isSmall)) {
             scenario = scenario.plus(feature);
         }
-        // The ledger must know each write of a delete's status, but a round makes its own.
-        if (scenario.has(Feature.BACKGROUND_DELETES) && scenario.has(Feature.ERASURE)) {
+        if (scenario.has(Feature.ERASURE) && !(isSmall && suitsErasure(scenario))) {
             scenario = scenario.minus(Feature.ERASURE);
         }
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));
@@ -160,6 +159,11 @@ public final class Swarm {
             scenario = dice.fork("fault " + fault).chance(ON_TOP_SHARE) ? scenario.plus(fault) : scenario;
         }
         return scenario;
+    }
+
+    /** The ledger must know each write of a bulk delete's status, but a round of erasure makes its own. */
+    private static boolean suitsErasure(Scenario scenario) {
+        return !scenario.has(Feature.BACKGROUND_DELETES) && !scenario.workload().equals(Workload.TABLES);
     }
 
     public static boolean isSmall(Scenario scenario) {

@@ -70,7 +70,7 @@ public final class ValuesAreAsWritten implements Checker {
         history.tally().judged(ValuesAreAsWritten.class, versions.size());
         for (Version version : versions) {
             VersionLedger.KnownVersion known = history.ledger().require(version.dot());
-            Version written = version.content().isStub() ? Stub.of(known.version()) : known.version();
+            Version written = version.content().isStub() ? Stub.ofAnySize(known.version()) : known.version();
             if (!written.equals(version) && !isRenewed(written, version, history) && !isExcused(version, history)) {
                 found.add(known + " was written as " + known.version() + " and is " + version + ", " + where);
             }
