@@ -118,7 +118,12 @@ final class SlowUpkeep extends TablesOfProcess {
     public void after(int millis, Consumer<Now> then) {
         if (!isStopped) {
             // Exact timers would keep the deletes in step, so that with tiny queues they refuse each other forever.
-            super.after(millis + random.below(1 + millis / 4), then);
+            super.after(millis + random.below(1 + millis / 4), now -> {
+                // A timer from before the stop could begin a delete during the final reads.
+                if (!isStopped) {
+                    then.accept(now);
+                }
+            });
         }
     }
 }
