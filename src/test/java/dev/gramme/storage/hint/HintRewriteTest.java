@@ -47,6 +47,7 @@ class HintRewriteTest {
     void open() {
         disk = new PowerFailureDisk(random.nextLong());
         storage = NodeStorage.open(Fixture.segments(Fixture.settings(directory), 16 << 20, 0), disk);
+        Fixture.compactHintsManually(storage);
     }
 
     @AfterEach

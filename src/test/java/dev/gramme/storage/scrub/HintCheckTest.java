@@ -35,6 +35,7 @@ class HintCheckTest {
     @BeforeEach
     void readFirstSlice() {
         storage = NodeStorage.open(Fixture.segments(Fixture.settings(directory), 16 << 20, 0), disk);
+        Fixture.compactHintsManually(storage);
         file = Fixture.hintFile(storage);
         Random random = new Random(1);
         for (int number = 0; number < HINTS; number++) {
