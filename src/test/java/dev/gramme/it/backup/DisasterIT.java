@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.api.Json;
 import dev.gramme.it.harness.DocumentedExamples;
 import dev.gramme.it.harness.DynamoDb;
+import dev.gramme.it.harness.Place;
+import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.Retries;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
@@ -56,11 +58,8 @@ class DisasterIT {
 
     @Test
     void after_the_loss_of_a_cluster_both_apis_work_with_their_old_secrets() throws Exception {
-        // The clusters of this test have access keys, but no TLS.
-        String[] page = Files.readString(Path.of("docs/operate/disaster-recovery.md"))
-                .replace("https://n1.example.net:8080 GRAMME_CA=certificates/ca.crt", "http://127.0.0.1:8081")
-                .replace("certificates/first.key", "first.key")
-                .split("## After the loss");
+        String[] page =
+                Files.readString(Path.of("docs/operate/disaster-recovery.md")).split("## After the loss");
         Path before = Files.createDirectory(directory.resolve("before"));
         try (TestCluster lost = found(before, TestNode.SECRET)) {
             fill(lost.node(1));
@@ -72,13 +71,14 @@ class DisasterIT {
             TestNode node = founded.node(2);
             assertThat(getAsShop(node, CART).statusCode()).isEqualTo(401);
 
-            assertThat(follow(after, founded, page[1])).isEqualTo(4);
+            assertThat(follow(after, founded, page[1])).isEqualTo(3);
 
             assertApplicationWorks(node);
             // This request has the secret of the lost cluster's first key.
             Values.ok(node.send("/v1/keys/shop", HttpRequest.Builder::DELETE));
             follow(after, founded, """
-                    $ export GRAMME_URL=http://127.0.0.1:8081 GRAMME_KEY=first.key
+                    $ export GRAMME_URL=https://n1.example.net:8080
+                    $ export GRAMME_CA=certificates/ca.crt GRAMME_KEY=certificates/first.key
                     $ ./gramme restore --from s3://backups/shop --encryption-key-file backup.key --access-keys
                     ...access keys that stay revoked: shop...
                     """);
@@ -86,10 +86,15 @@ class DisasterIT {
         }
     }
 
-    private static TestCluster found(Path place, String firstSecret) throws IOException {
-        Path key = Files.createFile(place.resolve("first.key"), NewFile.permissions(place, "rw-------"));
+    private static TestCluster found(Path place, String firstSecret) throws IOException, InterruptedException {
+        Path certificates = place.resolve("certificates");
+        Program.Run init =
+                Program.run(place, "tls", "init", certificates.toString(), "--cluster", "shop", "--hosts", "127.0.0.1");
+        assertThat(init.status()).as(init.err()).isZero();
+        Path key = Files.createFile(certificates.resolve("first.key"), NewFile.permissions(place, "rw-------"));
         return TestCluster.start(
                 place,
+                id -> Place.onLoopback().withTls(),
                 2,
                 "--cluster",
                 "shop",
@@ -98,6 +103,8 @@ class DisasterIT {
                 "--replicas",
                 "2",
                 "--dynamodb",
+                "--tls",
+                certificates.resolve("127.0.0.1").toString(),
                 "--first-key-file",
                 Files.writeString(key, firstSecret).toString());
     }
@@ -105,7 +112,8 @@ class DisasterIT {
     private int follow(Path place, TestCluster cluster, String text) throws Exception {
         StringBuilder page = new StringBuilder("$ export -n AWS_PROFILE ${!AWS_@}\n");
         s3.environment().forEach((name, value) -> page.append("$ export " + name + "='" + value + "'\n"));
-        return new DocumentedExamples(place, cluster).run(Files.writeString(place.resolve("page.md"), page + text));
+        page.append(text.replace("n1.example.net:8080", cluster.node(1).http()));
+        return new DocumentedExamples(place, cluster).run(Files.writeString(place.resolve("page.md"), page));
     }
 
     private void fill(TestNode node) throws IOException {

@@ -19,9 +19,9 @@ import org.awaitility.Awaitility;
 /**
  * Runs the examples of a page of the manual against a cluster, and compares their output with the documented one.
  *
- * <p>Three dots stand for omitted text. Contexts, cursors, ids and the current time differ in each run, so a later
- * command gets those that were printed in place of the documented ones. Commands that start nodes or change the ring
- * are left out: other tests run them.
+ * <p>Three dots stand for omitted text. Contexts, cursors, ids, times and the sizes of backups differ in each run, so a
+ * later command gets those that were printed in place of the documented ones. Commands that start nodes or change the
+ * ring are left out: other tests run them.
  */
 public final class DocumentedExamples {
     private static final Pattern EXAMPLE = Pattern.compile("(?m)^\\$ (.*)\\n((?:(?!\\$ |```).*\\n)*)");
@@ -37,6 +37,11 @@ public final class DocumentedExamples {
             "(?<=cursor=|cluster id |/v1/deletes/\\w{1,20}/)[\\w.-]+",
             "(?<=Expires: |\"began\":\")[\\w:.-]+",
             "(?<=\"state\":\")\\w+\",\"deleted\":\\d+,\"progress\":[\\d.]+",
+            "\\b\\d{8}T\\d{6}Z",
+            "(?<=Z: |is undamaged: )\\d+ records, .*B(?=;|\\z|\\n)",
+            "(?<=restored )\\d+(?= records)",
+            "(?<=which ended at |oldest data in this location: |access keys restored: ).*",
+            "(?<=\\(id |into cluster )\\w+",
             "\\bA[Rh][\\w-]{20,}",
             "[0-9a-f]{12,16}[:-][0-9a-f]+"));
 
@@ -117,7 +122,7 @@ public final class DocumentedExamples {
         int at = 0;
         while (varying.find()) {
             expected.append(Pattern.quote(documented.substring(at, varying.start())))
-                    .append(varying.group().equals("...") ? "((?s:.*?))" : "(\\S+)");
+                    .append(patternFor(varying.group()));
             at = varying.end();
         }
         expected.append(Pattern.quote(documented.substring(at)));
@@ -129,5 +134,12 @@ public final class DocumentedExamples {
         for (int group = 1; varying.find(); group++) {
             printed.put(varying.group(), match.group(group));
         }
+    }
+
+    private static String patternFor(String varying) {
+        if (varying.equals("...")) {
+            return "((?s:.*?))";
+        }
+        return varying.contains(" ") ? "(.+)" : "(\\S+)";
     }
 }
