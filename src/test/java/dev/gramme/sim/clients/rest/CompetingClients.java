@@ -58,7 +58,6 @@ public final class CompetingClients {
     private final SimCluster cluster;
     private final Timeline timeline;
     private final Randomness random;
-    private final int timeoutMillis;
     private final List<Request> requests = new ArrayList<>();
     private boolean finished;
 
@@ -67,7 +66,6 @@ public final class CompetingClients {
         this.timeline = cluster.timeline();
         this.random = cluster.random().fork("competing clients");
         // Each step of a conditional write crosses the link between sites.
-        this.timeoutMillis = 800 + 14 * cluster.sites().roundTripMillis();
     }
 
     public List<Request> requests() {
@@ -109,7 +107,7 @@ public final class CompetingClients {
             return;
         }
         ConflictPolicy policy = new SimBeans(cluster, process).policy(key);
-        process.get(new GetCommand(key, options.withTimeoutMillis(timeoutMillis)), outcome -> {
+        process.get(new GetCommand(key, options.withTimeoutMillis(timeoutMillis())), outcome -> {
             if (outcome instanceof GetOutcome.Read read) {
                 List<Version> named = EntityTag.named(read, policy);
                 String tag = named.isEmpty() ? null : EntityTag.of(named, EntityTag.Form.JSON);
@@ -151,10 +149,10 @@ public final class CompetingClients {
                 .add(request.tag == null ? "If-None-Match" : "If-Match", request.tag == null ? "*" : request.tag);
         String json = request.method.equals(HttpMethod.PATCH) ? "{'set':{'/by':'%s'}}" : "{'by':'%s'}";
         Bytes body = Bytes.utf8(json.formatted(request.name).replace('\'', '"'));
-        String query = "timeout=" + timeoutMillis + random.pick(QUORUMS);
+        String query = "timeout=" + timeoutMillis() + random.pick(QUORUMS);
         SimBeans node = new SimBeans(cluster, process);
         long invoked = timeline.nowNanos();
-        new ReplyOrTimeout<>(timeline, (timeoutMillis + 300) * Timeline.MILLI, then)
+        new ReplyOrTimeout<>(timeline, (timeoutMillis() + 300) * Timeline.MILLI, then)
                 .run(inTime -> new RestWrites(node, node, node)
                         .send(request.method, request.key, query, headers, body)
                         .subscribe()
@@ -164,6 +162,12 @@ public final class CompetingClients {
                             }
                             inTime.accept(reply);
                         }));
+    }
+
+    /** Allows for the round trips of a lock and its write, also where the cluster was not told of the distance. */
+    private int timeoutMillis() {
+        long addedMillis = cluster.network().conditions().addedRoundTripNanos() / Timeline.MILLI;
+        return 800 + 14 * (cluster.sites().roundTripMillis() + (int) addedMillis);
     }
 
     /** Conditions are best effort at a node whose cluster version has not risen. */
