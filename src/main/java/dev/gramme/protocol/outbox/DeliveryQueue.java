@@ -130,7 +130,7 @@ public final class DeliveryQueue implements ScanTarget {
             openBytes += latest.projection().size() - update.latest.projection().size();
             update.latest = latest;
             if (watcher != null) {
-                update.watcher = watcher;
+                update.watchers.add(watcher);
             }
             added.put(update, latest);
         }
@@ -252,7 +252,7 @@ public final class DeliveryQueue implements ScanTarget {
     public void settled(PendingUpdate update, EntryState sent) {
         checkHandedOut(update);
         scans.resetBackoff();
-        update.tellWatcher(/* isDelivered= */ true);
+        update.tellWatchers(/* isDelivered= */ true);
         update.settledTime = sent.time();
         if (update.latest.equals(sent)) {
             delivered.add(update);
@@ -288,7 +288,7 @@ public final class DeliveryQueue implements ScanTarget {
         checkHandedOut(update);
         forget(update);
         mayLackUpdates = true;
-        update.tellWatcher(/* isDelivered= */ false);
+        update.tellWatchers(/* isDelivered= */ false);
         if (isSoon) {
             scans.request();
         }
@@ -305,7 +305,7 @@ public final class DeliveryQueue implements ScanTarget {
             checkHandedOut(update);
             // The entry may have got a newer state since it was settled, and then the update must stay.
             if (update.latest.equals(update.delivered)) {
-                update.tellWatcher(/* isDelivered= */ true);
+                update.tellWatchers(/* isDelivered= */ true);
                 forget(update);
                 drops.add(new Mutation.DropPendingUpdate(update.id.partition(), update.id.entry()));
             } else {

@@ -1,6 +1,8 @@
 package dev.gramme.protocol.outbox;
 
 import dev.gramme.model.ring.Key;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +43,8 @@ public final class PendingUpdate {
     /** Whether the update waits in a queue, for answers or for a read. Its next attempt begins after that. */
     boolean isBusy;
 
-    @Nullable
-    Watcher watcher;
+    /** Two passes of a partition may wait for the same marker: one that stores it, and one that removes it. */
+    final List<Watcher> watchers = new ArrayList<>(0);
 
     PendingUpdate(Id id, EntryState latest) {
         this.id = id;
@@ -64,11 +66,9 @@ public final class PendingUpdate {
         return state;
     }
 
-    void tellWatcher(boolean isDelivered) {
-        Watcher waiting = watcher;
-        watcher = null;
-        if (waiting != null) {
-            waiting.ended(isDelivered);
+    void tellWatchers(boolean isDelivered) {
+        while (!watchers.isEmpty()) {
+            watchers.removeFirst().ended(isDelivered);
         }
     }
 }

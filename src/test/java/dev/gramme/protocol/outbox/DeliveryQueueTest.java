@@ -88,6 +88,18 @@ class DeliveryQueueTest {
     }
 
     @Test
+    void all_passes_that_wait_for_an_entry_hear_of_its_delivery() {
+        List<String> told = new ArrayList<>();
+        add(NEW);
+        queue.additions().add(0, ENTRY, NEW, isDelivered -> told.add("first"));
+        queue.additions().add(0, ENTRY, NEW, isDelivered -> told.add("second"));
+
+        queue.settled(queue.next(), NEW);
+
+        assertThat(told).containsExactly("first", "second");
+    }
+
+    @Test
     void an_update_that_was_put_off_is_reported_as_undelivered_and_found_again() {
         List<Boolean> results = new ArrayList<>();
         add(NEW);
