@@ -27,11 +27,15 @@ public final class BackupSchedule {
     /** The shares of the other nodes that a scheduled backup can't reach. */
     private static final List<Double> UNREACHABLE = List.of(0.0, 0.0, 0.0, 0.0, 0.3, 0.3, 0.9);
 
+    /** With pages of a kilobyte, backups can take longer than the pause between them, and would pile up endlessly. */
+    private static final int MAX_AT_ONCE = 8;
+
     private final SimCluster cluster;
     private final Randomness dice;
     private final Map<Integer, SimChain> chains = new TreeMap<>();
     private @Nullable SimCluster otherInstallation;
     private boolean isRunning;
+    private int unfinished;
 
     public BackupSchedule(SimCluster cluster) {
         this.cluster = cluster;
@@ -62,6 +66,9 @@ public final class BackupSchedule {
     }
 
     private void backUpAndCheck() {
+        if (unfinished >= MAX_AT_ONCE) {
+            return;
+        }
         // A slow backup meets faults and ring changes between any two of its requests.
         long pauseNanos = (dice.chance(0.3) ? 150 : 2) * Timeline.MILLI;
         start(
@@ -93,6 +100,7 @@ public final class BackupSchedule {
                         first, nodes.values().stream().map(SimSource::report).toList());
         SimBackup backup =
                 new SimBackup(cluster, dice, sources, knownTo(named), nodes, manner, done.andThen(this::archive));
+        unfinished++;
         backup.begin(chains);
         return backup;
     }
@@ -123,6 +131,7 @@ public final class BackupSchedule {
     }
 
     private void archive(SimBackup backup) {
+        unfinished--;
         backup.partitions().forEach((number, partition) -> chains.put(number, partition.chain()));
     }
 
