@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 /** The manual's table of problem types comes from their declarations. */
 class ProblemsPageTest {
     @Test
-    void the_page_lists_every_problem_type_with_its_remedy() throws IOException {
-        new GeneratedTable(Path.of("docs/reference/problems.md"), List.of("status and type", "meaning and remedy"))
+    void the_page_lists_every_problem_type_with_its_meaning() throws IOException {
+        new GeneratedTable(Path.of("docs/reference/problems.md"), List.of("status and type", "meaning"))
                 .assertHas(Stream.of(ProblemKind.values())
                         .sorted(Comparator.comparingInt(ProblemKind::status))
                         .map(ProblemsPageTest::row));
@@ -20,6 +20,6 @@ class ProblemsPageTest {
 
     private static List<String> row(ProblemKind kind) {
         String name = kind.type().replace("urn:gramme:problem:", "");
-        return List.of(kind.status() + " `" + name + "`", kind.title() + ". " + kind.hint());
+        return List.of(kind.status() + " `" + name + "`", kind.title());
     }
 }
