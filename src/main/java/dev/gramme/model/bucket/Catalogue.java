@@ -154,6 +154,31 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
         }
     }
 
+    /**
+     * Returns the names of the buckets that were added, replaced or removed since {@code earlier}, in order. It skips
+     * the subtrees that both share, so its cost follows the number of changes.
+     */
+    public List<String> changesSince(Catalogue earlier) {
+        List<String> names = new ArrayList<>();
+        compare(root, earlier.root, names);
+        return names;
+    }
+
+    private static void compare(@Nullable Node one, @Nullable Node other, List<String> names) {
+        Node top = one == null || (other != null && other.priority > one.priority) ? other : one;
+        if (top == null || one == other) {
+            return;
+        }
+        Node rest = top == one ? other : one;
+        String name = top.bucket.bucket();
+        Node twin = rest != null && rest.bucket.bucket().equals(name) ? rest : null;
+        compare(top.left, twin != null ? twin.left : before(rest, name), names);
+        if (new Catalogue(rest).get(name) != top.bucket) {
+            names.add(name);
+        }
+        compare(top.right, twin != null ? twin.right : from(rest, name + '\0'), names);
+    }
+
     private static int sizeOf(@Nullable Node node) {
         return node == null ? 0 : node.size;
     }

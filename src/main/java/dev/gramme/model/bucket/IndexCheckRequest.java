@@ -29,9 +29,11 @@ public final class IndexCheckRequest {
     }
 
     private static TaggedValue stored(BucketProperties bucket) {
-        return bucket.tagged().stream()
-                .filter(value -> value.tag() == TAG)
-                .findFirst()
-                .orElse(NEVER);
+        for (TaggedValue value : bucket.tagged()) {
+            if (value.tag() == TAG) {
+                return value;
+            }
+        }
+        return NEVER;
     }
 }

@@ -80,7 +80,9 @@ public record Indexes(List<Index> all, boolean wereAny) {
 
     /** Returns an index for each set of entries that writes must update: see {@link Index#maintained}. */
     public List<Index> maintained() {
-        return all.stream().flatMap(index -> index.maintained().stream()).toList();
+        List<Index> maintained = new ArrayList<>(all.size());
+        all.forEach(index -> maintained.addAll(index.maintained()));
+        return maintained;
     }
 
     public Indexes map(UnaryOperator<Index> change) {

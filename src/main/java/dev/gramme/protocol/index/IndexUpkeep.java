@@ -86,9 +86,12 @@ public final class IndexUpkeep implements OutboxConsumer {
         return !queue.isEmpty() || passes.isBusy() || !waiters.isEmpty();
     }
 
-    /** Whether no pass is running or being planned, and this node owes the partition no requested check. */
+    /**
+     * Whether no pass is running or being planned, and this node owes the partition no requested check. An erasure is
+     * waiting for that, so a removal of entries that was put off begins now.
+     */
     public boolean isChecked(int partition, ClusterState cluster) {
-        return !passes.isBusy() && !passes.owesCheck(partition, cluster);
+        return !passes.hurryRemovals() && !passes.isBusy() && !passes.owesCheck(partition, cluster);
     }
 
     /**

@@ -49,6 +49,18 @@ final class Passes {
     /** The time until the next check if a partition still lacked data or could not be read. */
     private static final int RETRY_MILLIS = 2_000;
 
+    /**
+     * A check looks at each index in each partition. If it is only to remove entries, it waits this long for each
+     * index of the cluster, so that a series of changes of tables shares one check.
+     */
+    private static final int REMOVAL_DELAY_MILLIS = 50;
+
+    /** Planning a partition lists its markers and buckets, which is charged like so many keys. */
+    private static final int KEYS_PER_PLAN = 16;
+
+    /** Looking at so many indexed buckets is charged like one more key. */
+    private static final int BUCKETS_PER_KEY = 8;
+
     /** A pass mostly waits for other nodes, so several take turns. */
     private static final int MAX_AT_ONCE = 4;
 
@@ -71,6 +83,13 @@ final class Passes {
     private final BitSet receivedAsFile = new BitSet();
 
     private Catalogue catalogue = Catalogue.EMPTY;
+
+    /** The indexed buckets of {@link #catalogue}; null until they are needed. */
+    private @Nullable List<BucketProperties> indexed;
+
+    /** When to check for entries to remove; null if no change calls for that. */
+    private @Nullable Long removalNanos;
+
     private @Nullable PassMarkers markers;
     private long pagesOfEnded;
     private long nextCheckNanos = Long.MIN_VALUE;
@@ -102,6 +121,16 @@ final class Passes {
     void checkAgain() {
         pauseMillis = FIRST_PAUSE_MILLIS;
         nextCheckNanos = Long.MIN_VALUE;
+        removalNanos = null;
+    }
+
+    /** Ends the delay of a check for entries to remove. Returns whether there was one. */
+    boolean hurryRemovals() {
+        if (removalNanos == null) {
+            return false;
+        }
+        checkAgain();
+        return true;
     }
 
     /** @param bucket null for all */
@@ -151,12 +180,7 @@ final class Passes {
     }
 
     void tick(BackgroundBudget budget, EventContext event) {
-        if (event.cluster().buckets() != catalogue) {
-            if (IndexChanges.mayNeedPass(catalogue, event.cluster().buckets())) {
-                checkAgain();
-            }
-            catalogue = event.cluster().buckets();
-        }
+        followCatalogue(event);
         // A partition that has arrived as a file can be scanned only once it is complete, and no event reports that
         // here. So keep looking.
         if (!receivedAsFile.isEmpty()) {
@@ -180,6 +204,32 @@ final class Passes {
         }
     }
 
+    private void followCatalogue(EventContext event) {
+        if (event.cluster().buckets() != catalogue) {
+            IndexChanges.Need need =
+                    IndexChanges.between(catalogue, event.cluster().buckets());
+            catalogue = event.cluster().buckets();
+            indexed = null;
+            if (need == IndexChanges.Need.PASS) {
+                checkAgain();
+            } else if (need == IndexChanges.Need.REMOVAL && removalNanos == null) {
+                int indexes = indexed().stream()
+                        .mapToInt(bucket -> bucket.indexes().all().size())
+                        .sum();
+                removalNanos = event.nanosIn(REMOVAL_DELAY_MILLIS * indexes);
+            }
+        }
+        if (removalNanos != null && event.nanos() - removalNanos >= 0) {
+            checkAgain();
+        }
+    }
+
+    private List<BucketProperties> indexed() {
+        List<BucketProperties> known = indexed == null ? catalogue.list(Catalogue.Kind.INDEXED) : indexed;
+        indexed = known;
+        return known;
+    }
+
     private void continueCheck(BackgroundBudget budget, EventContext event) {
         while (next < partitions && !isInCharge(next, event.cluster().view())) {
             receivedAsFile.clear(next);
@@ -187,8 +237,8 @@ final class Passes {
             next = loopPartitions.after(next);
         }
         if (next < partitions && running.size() < MAX_AT_ONCE && budget.isOpen(event.nanos()) && plan(next, event)) {
-            // Planning has listed the partition's markers and buckets, which is charged like a few keys.
-            budget.used(16L * BackgroundBudget.KEY_COST_BYTES, event.nanos());
+            long keys = KEYS_PER_PLAN + indexed().size() / BUCKETS_PER_KEY;
+            budget.used(keys * BackgroundBudget.KEY_COST_BYTES, event.nanos());
             next = loopPartitions.after(next);
         }
         if (next >= partitions) {
@@ -242,16 +292,16 @@ final class Passes {
         try {
             KeyRange allMarkers = markers().all(partition);
             long wallMillis = event.now().wallMillis();
-            List<BucketProperties> indexed = event.cluster().buckets().list(Catalogue.Kind.INDEXED);
+            List<BucketProperties> buckets = indexed();
             PartitionContents stored = listing.poll(
-                    partition, () -> PartitionContents.read(store, partition, allMarkers, indexed, wallMillis), event);
+                    partition, () -> PartitionContents.read(store, partition, allMarkers, buckets, wallMillis), event);
             if (stored == null) {
                 return false;
             }
             List<Pass.Step> steps = new ArrayList<>();
-            RoutineChecks.OfPartition checks = routine.of(partition, indexed, stored.sizes(), event);
-            requested.observe(indexed, event.nanos());
-            indexed.forEach(bucket -> addDue(bucket, partition, stored, checks, steps, event));
+            RoutineChecks.OfPartition checks = routine.of(partition, buckets, stored.sizes(), event);
+            requested.observe(buckets, event.nanos());
+            buckets.forEach(bucket -> addDue(bucket, partition, stored, checks, steps, event));
             addRemovals(stored, allMarkers, steps, event);
             reportUnknownIndexes(stored, event);
             repairs.remove(partition);

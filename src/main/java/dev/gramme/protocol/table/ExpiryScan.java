@@ -1,7 +1,6 @@
 package dev.gramme.protocol.table;
 
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.item.ItemCall;
 import dev.gramme.model.item.ItemExpiry;
@@ -20,7 +19,6 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
-import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
@@ -41,7 +39,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One search for DynamoDB items whose time to live has passed, in all tables. It covers the partitions of which this
@@ -116,15 +113,8 @@ final class ExpiryScan {
                 .toList();
     }
 
-    void start() {
-        List<ListCommand.ExpiringTable> tables = new ArrayList<>();
-        for (BucketProperties bucket :
-                node.catalogue().list(Catalogue.Kind.USED, TableBuckets.PREFIX, Integer.MAX_VALUE)) {
-            if (expiringTableIn(bucket) instanceof Table table && table.timeToLive() instanceof String attribute) {
-                tables.add(new ListCommand.ExpiringTable(
-                        KeyRange.all(bucket.bucket()).in(bucket), attribute));
-            }
-        }
+    /** @param tables in the order of their buckets */
+    void start(List<ListCommand.ExpiringTable> tables) {
         if (tables.isEmpty()) {
             done.accept(0);
             return;
@@ -147,7 +137,7 @@ final class ExpiryScan {
     private void nextTable() {
         while (due.pollFirstEntry() instanceof Map.Entry<String, List<Integer>> next) {
             BucketProperties bucket = node.catalogue().get(next.getKey());
-            Table table = expiringTableIn(bucket);
+            Table table = ExpiringTables.tableIn(bucket);
             if (bucket != null && table != null) {
                 // The timer supplies the current time, and keeps the stack from growing with the number of tables.
                 client.after(0, now -> new TableScan(bucket, table, next.getValue(), now).beginPartitions());
@@ -155,18 +145,6 @@ final class ExpiryScan {
             }
         }
         done.accept(Math.max(0, reads - READS_PER_REMOVAL * removed));
-    }
-
-    /** Returns null unless the bucket holds a table with a time to live. Most others are not even parsed. */
-    private static @Nullable Table expiringTableIn(@Nullable BucketProperties bucket) {
-        if (bucket == null
-                || bucket.table() == null
-                || bucket.isRetired()
-                || !bucket.table().text().contains(Table.TIME_TO_LIVE)) {
-            return null;
-        }
-        Table table = Table.parse(bucket.bucket(), bucket.table().text());
-        return table == null || table.timeToLive() == null ? null : table;
     }
 
     /**
@@ -354,7 +332,8 @@ final class ExpiryScan {
         private boolean isStillExpiring() {
             BucketProperties current = node.catalogue().get(bucket.bucket());
             return bucket.equals(current)
-                    || (expiringTableIn(current) instanceof Table changed && attribute.equals(changed.timeToLive()));
+                    || (ExpiringTables.tableIn(current) instanceof Table changed
+                            && attribute.equals(changed.timeToLive()));
         }
     }
 }

@@ -49,6 +49,7 @@ public final class TableUpkeep {
     private final Supplier<ClusterView> view;
     private final InternalClient client;
     private final DeletedTables deletedTables;
+    private final ExpiringTables expiring = new ExpiringTables();
     private final long bootId;
 
     private long scans;
@@ -102,7 +103,7 @@ public final class TableUpkeep {
 
     private void scan(LongConsumer done) {
         String id = self.name() + '/' + bootId + '/' + ++scans;
-        new ExpiryScan(self, id, node, view, client, pace, done).start();
+        new ExpiryScan(self, id, node, view, client, pace, done).start(expiring.in(node.catalogue()));
     }
 
     /**

@@ -3,9 +3,11 @@ package dev.gramme.model.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CatalogueTest {
@@ -43,6 +45,28 @@ class CatalogueTest {
                             .toList());
             assertThat(catalogue.hasAny(Catalogue.Kind.TO_EMPTY))
                     .isEqualTo(expected.values().stream().anyMatch(BucketProperties::isRetired));
+        }
+    }
+
+    @Test
+    void the_changes_since_an_earlier_catalogue_are_those_that_were_made() {
+        Random random = new Random(1);
+        Catalogue now = Catalogue.EMPTY;
+        for (int round = 0; round < 300; round++) {
+            Catalogue earlier = now;
+            for (int left = random.nextInt(12); left > 0; left--) {
+                String name = "b" + random.nextInt(200);
+                now = random.nextInt(3) == 0 ? now.without(name) : now.with(BucketProperties.defaults(name, 3));
+            }
+            Catalogue later = now;
+            List<String> changed = IntStream.range(0, 200)
+                    .mapToObj(i -> "b" + i)
+                    .filter(name -> earlier.get(name) != later.get(name))
+                    .sorted()
+                    .toList();
+
+            assertThat(later.changesSince(earlier)).isEqualTo(changed);
+            assertThat(earlier.changesSince(later)).isEqualTo(changed);
         }
     }
 }

@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PassesTest implements IndexStore {
@@ -94,6 +95,54 @@ class PassesTest implements IndexStore {
                 .isZero();
         assertThat(checksAfter(indexed.with(new Indexes(List.of(), true)).at(2)))
                 .isOne();
+    }
+
+    @Test
+    void a_series_of_changes_of_tables_shares_one_later_check() {
+        addTables();
+
+        for (int i = 0; i < 8; i++) {
+            assertThat(checksAfter(table(i).at(2))).isZero();
+        }
+        assertThat(checksAfter(table(8).retired().at(2))).isZero();
+        pass(5_000);
+
+        assertThat(checks).isOne();
+    }
+
+    @Test
+    void a_new_index_does_not_wait_for_that_check() {
+        addTables();
+        Index added = new Index("street", List.of("/street"), 2, true);
+
+        assertThat(checksAfter(table(0).at(2))).isZero();
+        assertThat(checksAfter(table(1).with(Indexes.of(List.of(added))).at(2))).isOne();
+    }
+
+    @Test
+    void an_erasure_does_not_wait_for_that_check() {
+        addTables();
+        assertThat(checksAfter(table(0).retired().at(2))).isZero();
+
+        assertThat(passes.hurryRemovals()).isTrue();
+        pass(2_000);
+
+        assertThat(checks).isOne();
+        assertThat(passes.hurryRemovals()).isFalse();
+    }
+
+    private void addTables() {
+        isIncomplete = false;
+        IntStream.range(0, 400).forEach(i -> change(table(i)));
+        pass(120_000);
+    }
+
+    private static BucketProperties table(int number) {
+        return BucketProperties.builder("table" + number)
+                .table(new TableDefinition("{}", false))
+                .indexes(Indexes.of(INDEXES))
+                .build()
+                .at(1);
     }
 
     private void change(BucketProperties bucket) {

@@ -189,6 +189,21 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
         assertThat(survivesScan()).isFalse();
     }
 
+    @Test
+    void a_scan_parses_only_the_definitions_that_have_changed() {
+        ExpiringTables tables = new ExpiringTables();
+        String removed = addExpiringTable("first");
+        addExpiringTable("kept");
+        ListCommand.ExpiringTable kept = tables.in(otherTables).getLast();
+
+        String added = addExpiringTable("added");
+        otherTables = otherTables.with(otherTables.get(removed).retired());
+        List<ListCommand.ExpiringTable> after = tables.in(otherTables);
+
+        assertThat(after).extracting(ListCommand.ExpiringTable::bucket).containsExactly(added, kept.bucket());
+        assertThat(after.getLast()).isSameAs(kept);
+    }
+
     /** Returns its bucket. */
     private String addExpiringTable(String name) {
         String added = TableBuckets.next(name, false, new TreeMap<>(), 0);
@@ -219,7 +234,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
                         new InternalClient(client),
                         new ReclaimPace(1_000),
                         ended::add)
-                .start();
+                .start(new ExpiringTables().in(catalogue()));
         timeline.runUntil(Timeline.SECOND);
 
         assertThat(ended).hasSize(1);
@@ -259,7 +274,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
 
     private boolean survivesScan() {
         new ExpiryScan(self, "scan", this, nodes::view, new InternalClient(this), new ReclaimPace(1_000), reads -> {})
-                .start();
+                .start(new ExpiringTables().in(catalogue()));
         timeline.runUntil(timeline.nowNanos() + Timeline.SECOND);
         return !nodes.held(self, ANN).values().isEmpty();
     }
