@@ -18,12 +18,30 @@ public record JsonNumber(int signum, String digits, BigInteger exponent) impleme
 
     /** Returns null if the text is not a JSON number. */
     public static @Nullable JsonNumber parse(String text) {
+        // Most numbers are natural, and the pattern would cost more than all the rest.
+        if (isNatural(text)) {
+            return of(1, text, text, /* power= */ null);
+        }
         Matcher parts = SYNTAX.matcher(text);
         if (!parts.matches()) {
             return null;
         }
         String whole = parts.group(2);
         String all = parts.group(3) == null ? whole : whole + parts.group(3);
+        return of(parts.group(1).isEmpty() ? 1 : -1, whole, all, parts.group(4));
+    }
+
+    private static boolean isNatural(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < (i == 0 ? '1' : '0') || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return !text.isEmpty();
+    }
+
+    /** @param all the digits of {@code whole} and of the fraction */
+    private static JsonNumber of(int signum, String whole, String all, @Nullable String power) {
         int first = 0;
         int end = all.length();
         while (first < end && all.charAt(first) == '0') {
@@ -37,9 +55,7 @@ public record JsonNumber(int signum, String digits, BigInteger exponent) impleme
         }
         BigInteger point = BigInteger.valueOf((long) whole.length() - first);
         return new JsonNumber(
-                parts.group(1).isEmpty() ? 1 : -1,
-                all.substring(first, end),
-                parts.group(4) == null ? point : point.add(new BigInteger(parts.group(4))));
+                signum, all.substring(first, end), power == null ? point : point.add(new BigInteger(power)));
     }
 
     @Override
@@ -54,6 +70,7 @@ public record JsonNumber(int signum, String digits, BigInteger exponent) impleme
     /** Returns the number as JSON. Equal numbers have the same text. */
     @Override
     public String toString() {
-        return signum == 0 ? "0" : (signum < 0 ? "-0." : "0.") + digits + 'e' + exponent;
+        String power = exponent.bitLength() < Long.SIZE ? Long.toString(exponent.longValue()) : exponent.toString();
+        return signum == 0 ? "0" : (signum < 0 ? "-0." : "0.") + digits + 'e' + power;
     }
 }

@@ -37,6 +37,8 @@ record Edit(List<Removal> removals, List<At<Part>> writes, List<At<Run>> increme
     void applyToParts(Field root, CausalContext seen, Function<Dot, List<Dot>> attemptsOf, Consumer<At<Part>> removed) {
         Predicate<Part> isSeen = part -> seen.covers(part.dot());
         PathCache<Field> before = PathCache.of(root);
+        // A PUT may remove thousands of repeated elements, so those of one list share a pass over it.
+        Map<String, List<Removal.One>> singles = new LinkedHashMap<>();
         for (Removal removal : removals) {
             Field field = before.at(removal.path());
             switch (removal) {
@@ -47,18 +49,16 @@ record Edit(List<Removal> removals, List<At<Part>> writes, List<At<Run>> increme
                     field.remove(
                             path, isSeen.and(part -> part.kind().isElement() && hashes.contains(part.hash())), removed);
                 }
-                case Removal.One one -> {
-                    field.split();
-                    field.remove(
-                            one.path(),
-                            part -> part.index() == one.index()
-                                    && part.kind() == one.kind()
-                                    && part.hash() == one.hash()
-                                    && attemptsOf.apply(one.written()).contains(part.dot()),
-                            removed);
-                }
+                case Removal.One one ->
+                    singles.computeIfAbsent(one.path(), path -> new ArrayList<>())
+                            .add(one);
             }
         }
+        singles.forEach((path, ones) -> {
+            Field field = root.at(path);
+            field.split();
+            field.remove(path, namedBy(ones, attemptsOf), removed);
+        });
         Map<String, List<Part>> byPath = new LinkedHashMap<>();
         writes.forEach(write ->
                 byPath.computeIfAbsent(write.path(), path -> new ArrayList<>(1)).add(write.value()));
@@ -69,6 +69,17 @@ record Edit(List<Removal> removals, List<At<Part>> writes, List<At<Run>> increme
             field.remove(path, isSeen.and(replacedBy(written)), removed);
             field.parts.addAll(written);
         });
+    }
+
+    private static Predicate<Part> namedBy(List<Removal.One> removals, Function<Dot, List<Dot>> attemptsOf) {
+        Set<Removal.One> named = new HashSet<>();
+        for (Removal.One one : removals) {
+            for (Dot attempt : attemptsOf.apply(one.written())) {
+                named.add(new Removal.One("", one.kind(), attempt, one.index(), one.hash()));
+            }
+        }
+        return part -> part.kind().isElement()
+                && named.contains(new Removal.One("", part.kind(), part.dot(), part.index(), part.hash()));
     }
 
     private static Predicate<Part> replacedBy(List<Part> written) {

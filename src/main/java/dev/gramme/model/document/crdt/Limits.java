@@ -15,12 +15,15 @@ final class Limits {
         DocumentLimits.checkValues(values(root));
         DocumentLimits.checkNesting(nestingBytes(root, 0));
         DocumentLimits.checkSizes(json.size(), storedBytes);
-        if (edits.stream()
-                .anyMatch(edit -> edit.writes().stream()
-                        .anyMatch(write -> DocumentLimits.mayBeDeep(
-                                write.path(), write.value().text())))) {
+        if (edits.stream().flatMap(edit -> edit.writes().stream()).anyMatch(Limits::mayBeDeep)) {
             DocumentLimits.checkReadable(json);
         }
+    }
+
+    /** The text of an order is long, but is no JSON. */
+    private static boolean mayBeDeep(At<Part> write) {
+        Part part = write.value();
+        return DocumentLimits.mayBeDeep(write.path(), part.kind() == Part.Kind.ORDER ? "" : part.text());
     }
 
     private static long nestingBytes(Field field, int pathLength) {

@@ -137,8 +137,13 @@ record Shown(Field field, Type type, List<Part> parts) {
         return hashes.stream().map(Shown::name).collect(Collectors.joining(","));
     }
 
-    private static String name(long hash) {
-        return Long.toUnsignedString(hash, Character.MAX_RADIX);
+    /** Equals {@code Long.toUnsignedString} in base 36, which would take a BigInteger for every second hash. */
+    static String name(long hash) {
+        int radix = Character.MAX_RADIX;
+        return hash >= 0
+                ? Long.toString(hash, radix)
+                : Long.toString(Long.divideUnsigned(hash, radix), radix)
+                        + Character.forDigit((int) Long.remainderUnsigned(hash, radix), radix);
     }
 
     boolean isArray() {
