@@ -1,10 +1,12 @@
 package dev.gramme.storage.memory;
 
+import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.Slices;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A pool of memory for byte strings of any length. Each string is a chain of equal cells, so free memory never
@@ -147,6 +149,20 @@ public final class Cells {
 
     void read(int chain, int at, byte[] into, int length) {
         copy(chain, at, into, 0, length, /* intoChain= */ false);
+    }
+
+    /**
+     * Returns a reader of that part of a chain without copying it; null unless the cells up to its end are adjacent.
+     * The reader is valid until the chain is changed or freed.
+     */
+    @Nullable
+    ByteReader readInPlace(int chain, int at, int length) {
+        for (int cell = chain, end = CONTENT_BYTES; end < at + length; cell++, end += CONTENT_BYTES) {
+            if (next(cell) != cell + 1) {
+                return null;
+            }
+        }
+        return new ByteReader(slab(chain), content(chain) + at, length);
     }
 
     /** Returns the cell of the last byte that it has copied. */

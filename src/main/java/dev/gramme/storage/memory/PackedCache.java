@@ -32,7 +32,7 @@ public final class PackedCache {
     private final int[] slots;
     private int hand;
 
-    /** The buffer that reads reuse. It is held weakly, so that one large value does not stay in the heap. */
+    /** The buffer for reads of scattered cells. It is held weakly, so that a large value does not stay in the heap. */
     private WeakReference<byte[]> scratch = new WeakReference<>(new byte[0]);
 
     public PackedCache(long capacityBytes) {
@@ -62,6 +62,10 @@ public final class PackedCache {
             return null;
         }
         int length = Math.min(maxBytes, cells.getInt(entry, VALUE_LENGTH));
+        ByteReader inPlace = cells.readInPlace(entry, KEY + key.length, length);
+        if (inPlace != null) {
+            return inPlace;
+        }
         byte[] value = scratch.get();
         if (value == null || value.length < length) {
             // With some slack, so that a slightly larger value fits too.
@@ -78,10 +82,29 @@ public final class PackedCache {
 
     /** Returns false if the value is too large. The key's earlier value is gone in any case. */
     public boolean put(long hash, byte[] key, Slices value) {
-        remove(hash, key);
         int size = KEY + key.length + value.size();
-        if (Cells.footprint(size) > capacityBytes / MAX_SHARE_OF_ONE) {
+        int entry = find(hash, key);
+        // Mostly the new value needs as many cells as the one that it replaces, and just overwrites it.
+        if (entry == NONE || footprint(entry) != Cells.footprint(size)) {
+            remove(hash, key);
+            entry = add(hash, key, size);
+        }
+        if (entry == NONE) {
             return false;
+        }
+        cells.setInt(entry, VALUE_LENGTH, value.size());
+        cells.write(entry, KEY + key.length, value);
+        return true;
+    }
+
+    private long footprint(int entry) {
+        return Cells.footprint(KEY + cells.getInt(entry, KEY_LENGTH) + cells.getInt(entry, VALUE_LENGTH));
+    }
+
+    /** Returns a new entry that still lacks its value, or {@link Cells#NONE} if it would be too large. */
+    private int add(long hash, byte[] key, int size) {
+        if (Cells.footprint(size) > capacityBytes / MAX_SHARE_OF_ONE) {
+            return NONE;
         }
         // Evicts before it allocates, because the pool never shrinks, and would stay above the capacity.
         while (cells.usedBytes() + Cells.footprint(size) > capacityBytes) {
@@ -94,11 +117,9 @@ public final class PackedCache {
         int entry = cells.allocate(size);
         cells.setInt(entry, NEXT, slots[slot(hash)]);
         cells.setInt(entry, KEY_LENGTH, key.length);
-        cells.setInt(entry, VALUE_LENGTH, value.size());
         cells.write(entry, KEY, key);
-        cells.write(entry, KEY + key.length, value);
         slots[slot(hash)] = entry;
-        return true;
+        return entry;
     }
 
     public void remove(long hash, byte[] key) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It is a treap (Seidel and Aragon, 1996). Each entry is one chain: the two children, the lengths, the sequence
  * number of its last put, the key and the value. Its priority is a hash of the chain's number, so no choice of keys can
- * unbalance the tree.
+ * unbalance the tree. A key that was overwritten is mostly found without the tree, by {@link Shortcuts}.
  */
 public final class PackedMap {
     /** For a limit on the bytes of a value: no limit. */
@@ -41,12 +41,17 @@ public final class PackedMap {
     @SuppressWarnings("ArrayRecordComponent")
     public record Entry(byte[] key, byte[] value, long sequenceNumber) {}
 
+    private static final int[] NO_SHORTCUTS = {};
+
     private final Cells cells;
     private int root = NONE;
+    private int entries;
+    private int[] shortcuts = NO_SHORTCUTS;
+    private long searches;
     private long lastSequenceNumber;
     /**
-     * The first 64 turns of the last {@link #find}, from the lowest bit: 1 for right. An insertion repeats them, which
-     * saves comparing the keys a second time.
+     * The first 64 turns of the last {@link #search}, from the lowest bit: 1 for right. An insertion repeats them, and
+     * need not compare the keys a second time.
      */
     private long turns;
 
@@ -68,6 +73,11 @@ public final class PackedMap {
     /** Each {@link #put} gives its entry the next sequence number. This is the last one. */
     public synchronized long sequenceNumber() {
         return lastSequenceNumber;
+    }
+
+    /** How many gets and puts had to search the tree. */
+    synchronized long searches() {
+        return searches;
     }
 
     /** Returns the first {@code maxBytes} of the key's value; null if there is none. */
@@ -92,6 +102,7 @@ public final class PackedMap {
         int node = find(key);
         boolean isNew = node == NONE;
         long before = isNew ? 0 : footprint(node);
+        long after = Cells.footprint(size);
         if (isNew) {
             node = cells.allocate(size);
             cells.setInt(node, LEFT, NONE);
@@ -99,15 +110,21 @@ public final class PackedMap {
             cells.setInt(node, KEY_LENGTH, key.length);
             cells.write(node, KEY, key);
             root = insert(root, node, key, /* depth= */ 0);
+            entries++;
         } else {
-            cells.resize(node, size);
+            shortcuts = Shortcuts.with(shortcuts, key, node, entries);
+            if (after != before) {
+                cells.resize(node, size);
+            }
         }
         lastSequenceNumber++;
         cells.setInt(node, SEQUENCE_HIGH, (int) (lastSequenceNumber >>> Integer.SIZE));
         cells.setInt(node, SEQUENCE_LOW, (int) lastSequenceNumber);
         cells.setInt(node, VALUE_LENGTH, value.size());
         cells.write(node, KEY + key.length, value);
-        bytes += footprint(node) - before;
+        if (after != before) {
+            bytes += after - before;
+        }
         return isNew;
     }
 
@@ -136,6 +153,10 @@ public final class PackedMap {
         } else {
             withChild(parent, side, joined);
         }
+        Shortcuts.forget(shortcuts, key, node);
+        if (--entries == 0) {
+            shortcuts = NO_SHORTCUTS;
+        }
         bytes -= footprint(node);
         cells.free(node);
         return true;
@@ -144,6 +165,8 @@ public final class PackedMap {
     public synchronized void clear() {
         free(root);
         root = NONE;
+        entries = 0;
+        shortcuts = NO_SHORTCUTS;
         bytes = 0;
     }
 
@@ -221,6 +244,12 @@ public final class PackedMap {
     }
 
     private int find(byte[] key) {
+        int guess = Shortcuts.guess(shortcuts, key);
+        return guess != NONE && compare(key, guess) == 0 ? guess : search(key);
+    }
+
+    private int search(byte[] key) {
+        searches++;
         int node = root;
         turns = 0;
         for (long turn = 1; node != NONE; turn <<= 1) {

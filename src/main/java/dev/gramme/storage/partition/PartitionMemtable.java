@@ -133,8 +133,12 @@ public final class PartitionMemtable {
         // A flush subtracts the noted state from the file's Merkle leaves, so a wrong note would corrupt them. The
         // replaced state is surely the file's only if no drop is involved and no flush was changing the file.
         boolean isOfFile = top == seen && !seen.hidesFile() && KnownFiles.isSettled(revision);
+        long before = top.states.byToken().bytes();
         top.states.put(StateKeys.of(key), entry, revision, isOfFile ? replaced : () -> null);
-        countBytes();
+        // An overwrite mostly takes the same cells. The maps by name grow only by a new key, and so with this one.
+        if (top.states.byToken().bytes() != before) {
+            countBytes();
+        }
     }
 
     /** Returns the layer's present states for a flush, unaffected by later writes. {@link #thaw} must follow. */

@@ -32,6 +32,7 @@ final class StateCache {
     /** @param digest 0 if the key has no state, neither in memory nor in its partition's file */
     record Decoded(Key key, VersionSet state, long digest) {}
 
+    /** A power of two. */
     private static final int DECODED_SLOTS = 512;
 
     private final PackedCache entries;
@@ -39,6 +40,12 @@ final class StateCache {
     /** A key can be only in its {@link #slot}, which {@link #put} and {@link #remove} overwrite. */
     private final List<@Nullable WeakReference<Decoded>> decoded =
             new ArrayList<>(Collections.nCopies(DECODED_SLOTS, null));
+
+    /**
+     * By slot, the {@link #tag} of the key in {@link #decoded}. Most lookups are for another key, and need not follow
+     * four references to objects that have long left the CPU's cache.
+     */
+    private final int[] tags = new int[DECODED_SLOTS];
 
     /** By partition, how often it was forgotten. Entries of earlier generations are unreachable until evicted. */
     private final int[] generations;
@@ -51,6 +58,11 @@ final class StateCache {
 
     /** The key that {@link #contains} has found last, until anything is removed. One request asks several times. */
     private @Nullable Key lastContained;
+
+    /** The key whose {@link #name} was needed last, and that name. A write looks its key up, reads it, and puts it. */
+    private @Nullable Key lastNamed;
+
+    private byte[] lastName = {};
 
     /** @param partitions Q */
     StateCache(long capacityBytes, int partitions) {
@@ -98,7 +110,7 @@ final class StateCache {
     /** Makes the key the {@link #last} one if its state is still decoded, and returns whether it is. */
     private boolean recall(Key key) {
         if (last == null || !last.key.equals(key)) {
-            WeakReference<Decoded> held = decoded.get(slot(key));
+            WeakReference<Decoded> held = tags[slot(key)] == tag(key) ? decoded.get(slot(key)) : null;
             Decoded found = held == null ? null : held.get();
             if (found == null || !found.key.equals(key)) {
                 return false;
@@ -110,11 +122,16 @@ final class StateCache {
 
     private void remember(Key key, @Nullable Decoded state) {
         last = state;
-        decoded.set(slot(key), new WeakReference<>(state));
+        tags[slot(key)] = tag(key);
+        decoded.set(slot(key), state == null ? null : new WeakReference<>(state));
+    }
+
+    private static int tag(Key key) {
+        return (int) (key.token().low() >>> Integer.SIZE);
     }
 
     private static int slot(Key key) {
-        return Math.floorMod(key.token().low(), DECODED_SLOTS);
+        return (int) key.token().low() & (DECODED_SLOTS - 1);
     }
 
     /**
@@ -161,9 +178,13 @@ final class StateCache {
         return mix(key.token().low() + seed + generations[partition]);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private byte[] name(int partition, Key key) {
-        byte[] name = StateKeys.of(key, Integer.BYTES);
-        ByteWriter.int32At(name, name.length - Integer.BYTES, generations[partition]);
-        return name;
+        if (key != lastNamed) {
+            lastName = StateKeys.of(key, Integer.BYTES);
+            lastNamed = key;
+        }
+        ByteWriter.int32At(lastName, lastName.length - Integer.BYTES, generations[partition]);
+        return lastName;
     }
 }

@@ -43,6 +43,21 @@ class PackedCacheTest {
         }
     }
 
+    /** A reader of a copy would not see the later value. */
+    @Test
+    void a_value_in_adjacent_cells_is_read_without_a_copy() {
+        PackedCache cache = new PackedCache(64 << 10);
+        byte[] key = {1};
+        byte[] value = new byte[1_000];
+        cache.put(mix(1), key, value);
+        ByteReader earlier = cache.read(mix(1), key);
+
+        value[0] = 7;
+        cache.put(mix(1), key, value);
+
+        assertThat(earlier.u8("the first byte")).isEqualTo(7);
+    }
+
     /** Keys differ only in length, and five of them share each hash. */
     private static int missesInRandomUse(int capacityBytes) {
         PackedCache cache = new PackedCache(capacityBytes);

@@ -4,6 +4,7 @@ import static dev.gramme.storage.memory.PackedMap.WHOLE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.version.Bytes;
@@ -77,6 +78,40 @@ class PackedMapTest {
         assertArrayEquals(number(21), map.get(number(2), WHOLE));
         assertArrayEquals(Arrays.copyOf(number(21), 3), map.get(number(2), 3));
         assertEquals(cells.usedBytes(), map.bytes());
+    }
+
+    @Test
+    void most_overwrites_do_not_search_the_tree() {
+        List<byte[]> keys =
+                new Random(1).longs(40).mapToObj(PackedMapTest::token).toList();
+        keys.forEach(key -> map.put(key, number(1)));
+        keys.forEach(key -> map.put(key, number(2)));
+        long before = map.searches();
+
+        keys.forEach(key -> assertFalse(map.put(key, number(3))));
+
+        assertTrue(map.searches() - before <= 16, map.searches() - before + " searches");
+        keys.forEach(key -> assertArrayEquals(number(3), map.get(key, WHOLE)));
+    }
+
+    @Test
+    void a_shortcut_does_not_lead_to_cells_that_another_map_has_taken() {
+        PackedMap other = new PackedMap(cells);
+        map.put(token(2), number(1));
+        map.put(token(1), number(1));
+        map.put(token(1), number(2));
+        map.remove(token(1));
+        other.put(token(1), number(3));
+        assertNull(map.get(token(1), WHOLE));
+
+        map.put(token(2), number(2));
+        map.clear();
+        other.put(token(2), number(3));
+        assertNull(map.get(token(2), WHOLE));
+    }
+
+    private static byte[] token(long token) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(token).array();
     }
 
     /** An unbalanced tree of this size would overflow the stack. */
