@@ -71,8 +71,12 @@ public final class ReplacedWrites {
     }
 
     private boolean isBounded() {
-        for (int i = 1; i < size; i++) {
-            if (compare(i - 1, this, i) >= 0 || hasKeyFrom(i, keyHash(i - 1))) {
+        // Each later entry sets one bit, chosen by its hash, so that most entries need no search for a duplicate.
+        long later = 0;
+        for (int i = size - 1; i > 0; i--) {
+            later |= 1L << (int) keyHash(i);
+            long keyHash = keyHash(i - 1);
+            if (compare(i - 1, this, i) >= 0 || ((later & 1L << (int) keyHash) != 0 && hasKeyFrom(i, keyHash))) {
                 return false;
             }
         }

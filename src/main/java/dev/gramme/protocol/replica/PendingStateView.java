@@ -31,17 +31,35 @@ public final class PendingStateView {
     /** Where a state is stored: as an owner's if {@code hintFor} is null, else as a hint. */
     private record Location(Key key, @Nullable NodeId hintFor) {}
 
+    /** The write of one location, until it is durable. */
+    private static final class Pending {
+        final Location location;
+        final WriteId writeId;
+        /** The next location of the same write. */
+        final @Nullable Pending next;
+        /** Null once its event is over, and the store shows it. */
+        @Nullable
+        VersionSet state;
+
+        Pending(Location location, VersionSet state, WriteId writeId, @Nullable Pending next) {
+            this.location = location;
+            this.state = state;
+            this.writeId = writeId;
+            this.next = next;
+        }
+    }
+
     private final ReplicaStore store;
     private final HintedStates hints;
 
-    /** The states that the current event has written, which the stores do not show yet. */
-    private final Map<Location, VersionSet> thisEvent = new HashMap<>();
+    /** The writes of the current event, which the stores do not show yet. */
+    private final List<Pending> thisEvent = new ArrayList<>();
 
     /** The last write of each location, while it is not durable. It may be from an earlier event. */
-    private final Map<Location, WriteId> latestWrite = new HashMap<>();
+    private final Map<Location, Pending> latest = new HashMap<>();
 
-    /** By id, the locations of each write that is not durable. */
-    private final Map<WriteId, List<Location>> pendingLocations = new HashMap<>();
+    /** By id, the first location of each write that is not durable. */
+    private final Map<WriteId, Pending> byId = new HashMap<>();
 
     /** The hints among {@link #thisEvent}. */
     private final ArrayDeque<Location> hintedThisEvent = new ArrayDeque<>();
@@ -61,6 +79,9 @@ public final class PendingStateView {
     /** Begins an event. The store shows the writes of the last one now. */
     void eventBegins() {
         if (!thisEvent.isEmpty()) {
+            for (int i = 0; i < thisEvent.size(); i++) {
+                thisEvent.get(i).state = null;
+            }
             thisEvent.clear();
             hintedThisEvent.clear();
         }
@@ -74,8 +95,13 @@ public final class PendingStateView {
     /** Like {@link #hasJustWritten()}, for the state of {@code key} and the hints for it. */
     public boolean hasJustWritten(Key key) {
         return !thisEvent.isEmpty()
-                && thisEvent.keySet().stream()
-                        .anyMatch(location -> location.key().equals(key));
+                && thisEvent.stream().anyMatch(write -> write.location.key().equals(key));
+    }
+
+    /** Returns the last state that the current event has written there; null if it has written none. */
+    private @Nullable VersionSet justWritten(Key key, @Nullable NodeId hintFor) {
+        Pending write = thisEvent.isEmpty() ? null : latest.get(new Location(key, hintFor));
+        return write == null ? null : write.state;
     }
 
     public boolean isWritable() {
@@ -104,7 +130,7 @@ public final class PendingStateView {
 
     /** @throws StoreBrokenException if the store can't be read */
     public VersionSet owned(int partition, Key key) {
-        VersionSet written = thisEvent.isEmpty() ? null : thisEvent.get(new Location(key, null));
+        VersionSet written = justWritten(key, /* hintFor= */ null);
         if (written == null
                 && isDiskHung.getAsBoolean()
                 && !store.isInMemory(partition, key)
@@ -131,7 +157,7 @@ public final class PendingStateView {
         }
         for (Location location : hintedThisEvent) {
             if (location.key().equals(key)) {
-                VersionSet written = thisEvent.get(location);
+                VersionSet written = justWritten(key, location.hintFor());
                 state = written == null ? state : state.mergeAndRemember(written);
             }
         }
@@ -144,22 +170,23 @@ public final class PendingStateView {
      */
     @Nullable
     VersionSet hint(int partition, Key key, NodeId owner) {
-        VersionSet written = thisEvent.isEmpty() ? null : thisEvent.get(new Location(key, owner));
+        VersionSet written = justWritten(key, owner);
         return written != null ? written : hints.read(partition, key, owner);
     }
 
     /** @return the id of the write */
     public WriteId write(List<Mutation> mutations, Effects out) {
         WriteId writeId = out.persist(mutations);
-        List<Location> locations = new ArrayList<>(mutations.size());
+        Pending first = null;
         for (int i = 0; i < mutations.size(); i++) {
             Mutation mutation = mutations.get(i);
             switch (mutation) {
-                case Mutation.SetState set -> remember(new Location(set.key(), null), set.state(), writeId, locations);
+                case Mutation.SetState set ->
+                    first = remember(new Pending(new Location(set.key(), null), set.state(), writeId, first));
                 case Mutation.SetHint set -> {
                     Location location = new Location(set.key(), set.owner());
                     hintedThisEvent.add(location);
-                    remember(location, set.state(), writeId, locations);
+                    first = remember(new Pending(location, set.state(), writeId, first));
                 }
                 case Mutation.DropHint drop -> {
                     // Show the hint until this event is over, so that no read misses its state.
@@ -167,31 +194,29 @@ public final class PendingStateView {
                 default -> throw new IllegalStateException("a replica writes only states and hints, not " + mutation);
             }
         }
-        pendingLocations.put(writeId, locations);
+        if (first != null) {
+            byId.put(writeId, first);
+        }
         return writeId;
     }
 
-    private void remember(Location location, VersionSet state, WriteId writeId, List<Location> locations) {
-        thisEvent.put(location, state);
-        latestWrite.put(location, writeId);
-        locations.add(location);
+    private Pending remember(Pending write) {
+        thisEvent.add(write);
+        latest.put(write.location, write);
+        return write;
     }
 
     /** The id of the last write of this location that is not durable yet; null if there is none. */
     public @Nullable WriteId pendingWrite(Key key, @Nullable NodeId hintFor) {
-        return latestWrite.isEmpty() ? null : latestWrite.get(new Location(key, hintFor));
+        Pending write = latest.isEmpty() ? null : latest.get(new Location(key, hintFor));
+        return write == null ? null : write.writeId;
     }
 
     /** Notes that a write is durable. Call this before those who wait for it go on. */
     public void persisted(WriteId writeId) {
-        List<Location> locations = pendingLocations.remove(writeId);
-        if (locations == null) {
-            return;
-        }
-        for (int i = 0; i < locations.size(); i++) {
-            Location location = locations.get(i);
-            latestWrite.remove(location, writeId);
-            lastEnded[slotOf(location.key())] = ++endedWrites;
+        for (Pending write = byId.remove(writeId); write != null; write = write.next) {
+            latest.remove(write.location, write);
+            lastEnded[slotOf(write.location.key())] = ++endedWrites;
         }
     }
 
