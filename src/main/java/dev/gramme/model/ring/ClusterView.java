@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * <p>During a transition, writes go to the owners in both rings, and reads to those in one.
  */
 public final class ClusterView {
+    /** A prime, because lists of the same nodes in another order have similar hashes. */
+    private static final int DISTINCT_SLOTS = 127;
+
     private final Topology topology;
     private final Ring ring;
     private final SortedMap<NodeId, Liveness> liveness;
@@ -44,6 +47,9 @@ public final class ClusterView {
 
     private final @Nullable PreferenceList[] reads;
     private final @Nullable PreferenceList[] writes;
+    /** Some of those lists, by their hashes. */
+    private final @Nullable PreferenceList[] distinct = new PreferenceList[DISTINCT_SLOTS];
+
     private @Nullable ClusterView forDeletes;
 
     /**
@@ -295,7 +301,7 @@ public final class ClusterView {
     public PreferenceList forReads(int partition) {
         PreferenceList list = reads[partition];
         if (list == null) {
-            list = PreferenceList.of(partition, ring.owners(partition), walk(partition), this::isReadable);
+            list = shared(PreferenceList.of(ring.owners(partition), walk(partition), this::isReadable));
             reads[partition] = list;
         }
         return list;
@@ -305,9 +311,23 @@ public final class ClusterView {
     public PreferenceList forWrites(int partition) {
         PreferenceList list = writes[partition];
         if (list == null) {
-            list = PreferenceList.of(partition, topology.owners(partition), walk(partition), this::isWritable);
+            list = shared(PreferenceList.of(topology.owners(partition), walk(partition), this::isWritable));
             writes[partition] = list;
         }
+        return list;
+    }
+
+    /**
+     * Returns an equal list of another partition if one is at hand. A small cluster has only a few different lists, and
+     * these stay in the CPU's cache, unlike one for each partition.
+     */
+    private PreferenceList shared(PreferenceList list) {
+        int slot = Math.floorMod(list.hashCode(), DISTINCT_SLOTS);
+        PreferenceList known = distinct[slot];
+        if (known != null && known.equals(list)) {
+            return known;
+        }
+        distinct[slot] = list;
         return list;
     }
 

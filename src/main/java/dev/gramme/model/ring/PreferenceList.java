@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param spare more healthy nodes, clockwise, to use when an entry fails
  * @param missing the owners that are down; each has a fallback if there are enough healthy nodes
  */
-public record PreferenceList(int partition, List<Entry> entries, List<NodeId> spare, List<NodeId> missing) {
+public record PreferenceList(List<Entry> entries, List<NodeId> spare, List<NodeId> missing) {
     /** @param hintFor the owner for which the node is a fallback; null if the node is an owner itself */
     public record Entry(NodeId node, @Nullable NodeId hintFor) {
         public boolean isPrimary() {
@@ -34,7 +34,7 @@ public record PreferenceList(int partition, List<Entry> entries, List<NodeId> sp
      * @param owners the most preferred one first
      * @param walk all nodes, each once, in order of preference
      */
-    static PreferenceList of(int partition, List<NodeId> owners, List<NodeId> walk, Predicate<NodeId> isUp) {
+    static PreferenceList of(List<NodeId> owners, List<NodeId> walk, Predicate<NodeId> isUp) {
         List<NodeId> missing = owners.stream().filter(isUp.negate()).toList();
         List<Entry> entries = new ArrayList<>();
         for (NodeId owner : owners) {
@@ -53,7 +53,7 @@ public record PreferenceList(int partition, List<Entry> entries, List<NodeId> sp
                 }
             }
         }
-        return new PreferenceList(partition, entries, spare, missing);
+        return new PreferenceList(entries, spare, missing);
     }
 
     public int primaryCount() {

@@ -65,8 +65,10 @@ public final class Ring {
         // The last partition, counted from 1, in which each member was found as an owner.
         int[] last = new int[indexes.size()];
         List<List<NodeId>> copy = new ArrayList<>(owners.size());
+        // Partitions with the same owners share one list, which then stays in the CPU's cache.
+        Map<List<NodeId>, List<NodeId>> shared = new HashMap<>();
         for (List<NodeId> list : owners) {
-            copy.add(List.copyOf(list));
+            copy.add(shared.computeIfAbsent(List.copyOf(list), first -> first));
             for (NodeId owner : list) {
                 Integer index = indexes.get(owner);
                 if (index == null) {

@@ -92,7 +92,7 @@ public final class ReplicaSelector {
             }
         }
         if (cluster.policy(request.key()) == ConflictPolicy.MERGE) {
-            moveFirstOwnerToFront(nodes, list.partition(), cluster, isSlow);
+            moveFirstOwnerToFront(nodes, request.partition(), cluster, isSlow);
         }
         return counting(nodes, request.quorum(), cluster);
     }
@@ -232,9 +232,9 @@ public final class ReplicaSelector {
                 if (!request.isStrict()) {
                     nodes.add(node);
                 }
-            } else if (node.equals(preferred) && settled.owns(node, list.partition())) {
+            } else if (node.equals(preferred) && settled.owns(node, request.partition())) {
                 nodes.add(0, node);
-            } else if (node.equals(self) && settled.owns(node, list.partition())) {
+            } else if (node.equals(self) && settled.owns(node, request.partition())) {
                 // This node saves a hop, but the preferred owner stays first, because it has what the client has read.
                 nodes.add(!nodes.isEmpty() && nodes.get(0).equals(preferred) ? 1 : 0, node);
             } else {

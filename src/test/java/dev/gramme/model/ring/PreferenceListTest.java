@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.testing.generators.RandomCluster;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -24,7 +26,7 @@ class PreferenceListTest {
             Set<NodeId> up = new HashSet<>();
             ring.memberIds().stream().filter(n -> random.nextInt(3) > 0).forEach(up::add);
             for (int p = 0; p < ring.partitions(); p++) {
-                PreferenceList list = PreferenceList.of(p, ring.owners(p), ring.walk(p), up::contains);
+                PreferenceList list = PreferenceList.of(ring.owners(p), ring.walk(p), up::contains);
                 List<NodeId> owners = ring.owners(p);
                 List<NodeId> asked = new ArrayList<>();
                 list.entries().forEach(e -> asked.add(e.node()));
@@ -71,6 +73,19 @@ class PreferenceListTest {
         assertSame(view.forWrites(0), view.forWrites(0));
         assertTrue(view.forReads(0).missing().isEmpty());
         assertEquals(List.of(full), view.forWrites(0).missing());
+    }
+
+    @Test
+    void partitions_with_the_same_owners_share_their_lists() {
+        Ring ring = Claim.first(256, 3, new RandomCluster(1, 3, 1, false).members());
+        SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
+        ring.memberIds().forEach(n -> liveness.put(n, Liveness.UP));
+        ClusterView view = Views.of(ring, liveness);
+        Set<Object> objects = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (int p = 0; p < ring.partitions(); p++) {
+            objects.addAll(List.of(ring.owners(p), view.forReads(p), view.forWrites(p)));
+        }
+        assertEquals(2 * Set.copyOf(ring.owners()).size(), objects.size());
     }
 
     private static Ring ring(long seed, Random random) {
