@@ -347,9 +347,12 @@ final class Passes {
                     bucket, index, partition, event.cluster().view());
             boolean isRequested = wantedLevel > marker.level() && isCaughtUp(partition, event);
             boolean needsOnlyBuild = !isBuilt && !isRequested && !isAsked;
+            // A routine check of a partition without values and entries would only write its marker.
+            boolean hasKeys = stored.sizes().containsKey(bucket.bucket())
+                    || stored.sizes().containsKey(hidden);
             if (needsOnlyBuild && stored.withoutValues().contains(hidden) && mayShareMarkers(bucket, event)) {
                 empty.add(hidden, partition);
-            } else if (isRequested || isAsked || !isBuilt || checks.begins(bucket, index, ageMillis)) {
+            } else if (isRequested || isAsked || !isBuilt || (hasKeys && checks.begins(bucket, index, ageMillis))) {
                 due.add(index);
                 // The first pass of a new index has no old entries to question, unless a requested check suspects some.
                 if (isBuilt || isRequested) {

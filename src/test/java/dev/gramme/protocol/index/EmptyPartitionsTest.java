@@ -105,6 +105,19 @@ class EmptyPartitionsTest {
                 .allMatch(key -> builtBy(key).cardinality() == 1);
     }
 
+    @Test
+    void the_daily_check_passes_over_partitions_without_values_and_entries() {
+        write();
+        long twoDaysAgo = HybridLogicalClock.firstOf(nodes.wallMillis() - 2 * RoutineChecks.MIN_INTERVAL_MILLIS);
+        nodes.bucket(BucketProperties.defaults("b", 3)
+                .with(Indexes.of(List.of(new Index("town", List.of("/town"), twoDaysAgo, true))))
+                .at(createdTime));
+        nodes.pass(7_000);
+
+        // One partition has the value, and another has got its entry.
+        assertThat(storedMarkers()).hasSize(2);
+    }
+
     private void addIndex(String bucket) {
         nodes.bucket(BucketProperties.defaults(bucket, 3)
                 .with(Indexes.of(List.of(index)))
