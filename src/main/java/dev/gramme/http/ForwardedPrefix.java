@@ -11,8 +11,6 @@ import io.vertx.ext.web.RoutingContext;
  * proxy that is not trusted.
  */
 public final class ForwardedPrefix {
-    private static final String HEADER = "X-Forwarded-Prefix";
-
     private ForwardedPrefix() {}
 
     /** Returns the address at which the client of this request finds a path of this node. */
@@ -26,7 +24,8 @@ public final class ForwardedPrefix {
     }
 
     private static String of(HttpServerRequest request) {
-        int length = request.getHeader(HEADER) == null ? 0 : request.uri().indexOf(request.path());
-        return request.uri().substring(0, Math.max(0, length));
+        return request.getHeader(HeaderNames.FORWARDED_PREFIX) == null
+                ? ""
+                : request.uri().substring(0, Math.max(0, request.uri().indexOf(request.path())));
     }
 }

@@ -8,11 +8,15 @@ import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.traffic.RequestTrace;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.smallrye.mutiny.Uni;
+import io.smallrye.mutiny.operators.AbstractUni;
+import io.smallrye.mutiny.operators.uni.UniOperatorProcessor;
+import io.smallrye.mutiny.subscription.UniSubscriber;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -108,7 +112,7 @@ public class RequestRunner {
     }
 
     /** One request in flight. It ends exactly once: with its answer, or when its client has left. */
-    private final class Request {
+    private final class Request extends AbstractUni<Reply> {
         private final MeasuredOperation operation;
         private final RoutingContext http;
         private final RequestTrace trace = RequestTrace.begin(System.nanoTime());
@@ -117,6 +121,9 @@ public class RequestRunner {
 
         /** Null unless {@link Client#begin} has succeeded for this request. */
         private @Nullable Client client;
+
+        /** The result of the work; null until that has begun. */
+        private @Nullable Uni<Reply> replies;
 
         Request(MeasuredOperation operation, RoutingContext http) {
             this.operation = operation;
@@ -136,18 +143,63 @@ public class RequestRunner {
                 }
                 client = sender;
             }
-            Uni<Reply> replies;
             try {
                 reserveBody();
                 replies = work.get();
             } catch (RuntimeException e) {
                 return answer(failed(e));
             }
-            return replies.onItemOrFailure()
-                    .transformToUni(
-                            (reply, failure) -> answer(failure == null ? countedUntilSent(reply) : failed(failure)))
-                    .onCancellation()
-                    .invoke(() -> end(/* reply= */ null));
+            return this;
+        }
+
+        @Override
+        public void subscribe(UniSubscriber<? super Reply> subscriber) {
+            AbstractUni.subscribe(Objects.requireNonNull(replies), new Ending(subscriber));
+        }
+
+        /** One operator in place of several of Mutiny's, which a native executable would run one by one. */
+        private final class Ending extends UniOperatorProcessor<Reply, Reply> {
+            Ending(UniSubscriber<? super Reply> subscriber) {
+                super(subscriber);
+            }
+
+            @Override
+            public void onItem(Reply reply) {
+                if (!isCancelled()) {
+                    pass(reply, /* failure= */ null);
+                }
+            }
+
+            @Override
+            public void onFailure(Throwable failure) {
+                if (isCancelled()) {
+                    super.onFailure(failure);
+                } else {
+                    pass(/* result= */ null, failure);
+                }
+            }
+
+            private void pass(@Nullable Reply result, @Nullable Throwable failure) {
+                Reply reply;
+                try {
+                    reply = failure == null ? countedUntilSent(Objects.requireNonNull(result)) : failed(failure);
+                    if (reply.isOverloaded()) {
+                        answer(reply).subscribe().with(super::onItem, super::onFailure);
+                        return;
+                    }
+                    endWith(reply);
+                } catch (RuntimeException e) {
+                    super.onFailure(e);
+                    return;
+                }
+                super.onItem(reply);
+            }
+
+            @Override
+            public void cancel() {
+                end(/* reply= */ null);
+                super.cancel();
+            }
         }
 
         /**
@@ -198,11 +250,15 @@ public class RequestRunner {
         }
 
         private Uni<Reply> answer(Reply reply) {
+            endWith(reply);
+            return pacer.pace(reply, http, share, trace.beganNanos());
+        }
+
+        private void endWith(Reply reply) {
             if (http.request().method() == HttpMethod.HEAD) {
                 http.addHeadersEndHandler(ended -> reply.replaceHeadOf(http.response()));
             }
             end(reply);
-            return pacer.pace(reply, http, share, trace.beganNanos());
         }
 
         /** @param reply null if the client has closed its connection before the answer */

@@ -70,7 +70,7 @@ class RequestRunnerTest {
             case "response" -> stub(HttpServerResponse.class, (any, arguments) -> null);
             case "headers" -> MultiMap.caseInsensitiveMultiMap();
             case "bytesRead" -> bytesRead;
-            case "getHeader" -> "X-Forwarded-Prefix".contentEquals((CharSequence) given[0]) ? null : length;
+            case "getHeader" -> HeaderNames.FORWARDED_PREFIX.equals(given[0]) ? null : length;
             default -> null;
         });
         return stub(RoutingContext.class, (method, given) -> switch (method) {

@@ -140,7 +140,7 @@ public class AccessFilter {
         // The bucket and key of a request under /v1/kv/ or /v1/explain/; null for other paths.
         KeyPath keyPath = KeyPathFilter.find(http);
         // The fast path of an open cluster. Its other requests go on, so that administrative changes are logged.
-        if ((keyPath != null && table.isOpen()) || isForDynamoDb(http)) {
+        if (keyPath != null ? table.isOpen() : isForDynamoDb(http)) {
             http.next();
             return;
         }

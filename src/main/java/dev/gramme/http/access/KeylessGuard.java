@@ -15,6 +15,7 @@ import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.HostAndPort;
 import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
@@ -26,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,14 @@ class KeylessGuard {
     private final boolean servesAnybody;
     private final HostNames names;
     private final Predicate<InetAddress> isLoopback;
+
+    /** Whether other headers may stand in for {@code Host}. */
+    private final boolean trustsProxies = ConfigProvider.getConfig()
+            .getOptionalValue("quarkus.http.proxy.proxy-address-forwarding", Boolean.class)
+            .orElse(false);
+
+    /** The last {@code Host} header that was accepted. Most requests repeat it, and need not parse it again. */
+    private volatile @Nullable String acceptedHeader;
 
     @Inject
     KeylessGuard(AccessKeys keys, OperationOutcomes outcomes, NodeConfig config) {
@@ -93,11 +103,21 @@ class KeylessGuard {
                     ProblemKind.NOT_SECURED,
                     "this cluster has no access keys, so the node serves only its own machine");
         }
+        // In HTTP/2, the pseudo-header :authority takes precedence.
+        String header =
+                trustsProxies || request.version() == HttpVersion.HTTP_2 ? null : request.getHeader(HttpHeaders.HOST);
+        if (header != null && header.equals(acceptedHeader)) {
+            return null;
+        }
         String host =
                 request.authority() instanceof HostAndPort asked ? asked.host() : request.getHeader(HttpHeaders.HOST);
-        return host == null || names.accepts(host)
-                ? null
-                : Problem.of(ProblemKind.UNKNOWN_HOST, host + " is not among this node's --host-names");
+        if (host != null && !names.accepts(host)) {
+            return Problem.of(ProblemKind.UNKNOWN_HOST, host + " is not among this node's --host-names");
+        }
+        if (header != null) {
+            acceptedHeader = header;
+        }
+        return null;
     }
 
     /** Asks the socket, because a client can forge the headers of proxies. */

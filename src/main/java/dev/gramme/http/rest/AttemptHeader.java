@@ -1,5 +1,6 @@
 package dev.gramme.http.rest;
 
+import dev.gramme.http.HeaderNames;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.request.AttemptTimes;
@@ -22,7 +23,7 @@ public final class AttemptHeader {
      * @throws dev.gramme.http.problem.ProblemException if it is not valid
      */
     public static @Nullable AttemptTimes of(MultiMap headers) {
-        String text = headers.get(NAME);
+        String text = headers.get(HeaderNames.ATTEMPT);
         if (text == null) {
             return null;
         }

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest;
 
+import dev.gramme.http.HeaderNames;
 import dev.gramme.http.HttpDate;
 import dev.gramme.http.Reply;
 import dev.gramme.http.problem.ProblemKind;
@@ -104,7 +105,7 @@ public final class ContentHeaders {
      * {@code never} overrides the bucket's time to live.
      */
     public static int ttl(MultiMap headers) {
-        return ttl(headers.getAll(TTL));
+        return ttl(headers.getAll(HeaderNames.TTL));
     }
 
     /**
@@ -116,7 +117,7 @@ public final class ContentHeaders {
 
     /** @param version members of 0.9 can't decode a mode */
     public static PatchTtl patchTtl(MultiMap headers, ClusterVersion version) {
-        List<String> lines = headers.getAll(TTL);
+        List<String> lines = headers.getAll(HeaderNames.TTL);
         String[] parts = lines.size() == 1 ? lines.getFirst().split(";", 2) : new String[0];
         if (parts.length < 2) {
             return new PatchTtl(ttl(lines), ExpiryRule.KEEP);
@@ -191,7 +192,7 @@ public final class ContentHeaders {
      * @param what the request, such as "a delete"
      */
     public static void refuseTtl(MultiMap headers, String what) {
-        if (headers.contains(TTL)) {
+        if (headers.contains(HeaderNames.TTL)) {
             throw ProblemKind.BAD_HEADER.failed(
                     what + " takes no " + TTL + ", because it sets no expiry",
                     "Leave it out. To change when a value expires, send it with a PUT or a PATCH.");

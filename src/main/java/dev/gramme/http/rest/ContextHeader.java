@@ -1,5 +1,6 @@
 package dev.gramme.http.rest;
 
+import dev.gramme.http.HeaderNames;
 import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.problem.ProblemKind;
 import dev.gramme.model.document.crdt.DocumentState;
@@ -36,7 +37,7 @@ public final class ContextHeader {
      * @throws ProblemException if this cluster did not make one of them for this key
      */
     public static ClientContext of(MultiMap headers, Key key, VectorClocks contexts) {
-        List<String> lines = headers.getAll(NAME);
+        List<String> lines = headers.getAll(HeaderNames.CONTEXT);
         ClientContext joined = ClientContext.NONE;
         int count = 0;
         for (String line : lines) {

@@ -61,6 +61,17 @@ class KeylessGuardTest {
     }
 
     @Test
+    void a_repeated_name_gets_the_same_answer() throws IOException {
+        try (FilteredServer server = server(Map.of())) {
+            for (String host : List.of("localhost", "localhost", "page.invalid", "page.invalid", "localhost")) {
+                assertThat(ask(server, READ, host).isProblem("unknown-host")).isEqualTo(host.equals("page.invalid"));
+            }
+            isLocal = false;
+            assertThat(ask(server, READ, "localhost").isProblem("not-secured")).isTrue();
+        }
+    }
+
+    @Test
     void other_machines_get_only_probes_and_an_explanation() throws IOException {
         isLocal = false;
         try (FilteredServer server = server(Map.of())) {

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.batch;
 
+import dev.gramme.http.connection.DirectAnswers;
 import dev.gramme.http.rest.kv.KvShortcut;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.Router;
@@ -17,6 +18,7 @@ final class BatchShortcut {
     private static final int AFTER_FILTERS = 1;
 
     private final BatchResource resource;
+    private final DirectAnswers answers = new DirectAnswers();
 
     BatchShortcut(BatchResource resource) {
         this.resource = resource;
@@ -29,7 +31,7 @@ final class BatchShortcut {
     private void handle(RoutingContext http) {
         if (http.request().method() == HttpMethod.POST
                 && BatchResource.PATH.equals(http.request().path())) {
-            KvShortcut.answer(http, resource.run(http));
+            answers.send(resource.run(http), http);
         } else {
             http.next();
         }

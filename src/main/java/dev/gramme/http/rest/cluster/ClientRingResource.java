@@ -1,6 +1,7 @@
 package dev.gramme.http.rest.cluster;
 
 import dev.gramme.api.cluster.ClientRing;
+import dev.gramme.http.HeaderNames;
 import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
@@ -62,7 +63,7 @@ public class ClientRingResource {
     }
 
     private void addHeaderIfAsked(RoutingContext http) {
-        if (http.request().headers().contains(HEADER) && node.uptimeNanos() > 0) {
+        if (http.request().headers().contains(HeaderNames.RING) && node.uptimeNanos() > 0) {
             http.addHeadersEndHandler(ended -> {
                 Now now = buckets.now();
                 http.response().putHeader(HEADER, known().tag + ' ' + (now.isConfirmed() ? now.wallMillis() : 0));

@@ -1,8 +1,8 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.HeaderNames;
 import dev.gramme.http.problem.ProblemException;
 import dev.gramme.http.problem.ProblemKind;
-import dev.gramme.http.rest.ContextHeader;
 import dev.gramme.http.rest.EntityTag;
 import dev.gramme.model.request.ConditionLock;
 import dev.gramme.model.request.Preconditions;
@@ -36,13 +36,13 @@ public record Conditions(
             return NONE;
         }
         EntityTagList match = EntityTagList.of(headers, HttpHeaders.IF_MATCH);
-        if (match == null && headers.contains("If-Unmodified-Since")) {
+        if (match == null && headers.contains(HeaderNames.IF_UNMODIFIED_SINCE)) {
             throw ProblemKind.BAD_HEADER.failed(
                     "If-Unmodified-Since is not supported: it can't distinguish writes within one second",
                     "Send If-Match with the ETag of your last read, or send its Gramme-Context.");
         }
         return new Conditions(
-                match, EntityTagList.of(headers, HttpHeaders.IF_NONE_MATCH), headers.contains(ContextHeader.NAME));
+                match, EntityTagList.of(headers, HttpHeaders.IF_NONE_MATCH), headers.contains(HeaderNames.CONTEXT));
     }
 
     /** Whether the conditions hold whatever the key contains. */

@@ -2,6 +2,7 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.ForwardedPrefix;
+import dev.gramme.http.HeaderNames;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.KeyPathFilter;
@@ -125,7 +126,7 @@ public class KvResource {
     public Uni<Reply> put(@Context RoutingContext http) {
         return requestRunner.run(MeasuredOperation.PUT, http, () -> {
             KvRequest request = request(http);
-            Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
+            Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(HeaderNames.IDEMPOTENCY_KEY));
             return writes.put(request, context(http), idempotencyKey, () -> value(http), KvWrites.noContent());
         });
     }
@@ -170,7 +171,7 @@ public class KvResource {
     public Uni<Reply> post(@Context RoutingContext http) {
         return requestRunner.run(MeasuredOperation.POST, http, () -> {
             String bucket = KeyPathFilter.of(http).bucket();
-            Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
+            Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(HeaderNames.IDEMPOTENCY_KEY));
             String name = IdempotencyKeys.nameFor(bucket, idempotencyKey);
             Reply created = Reply.of(201, Reply.Ending.OK)
                     .header("Location", ForwardedPrefix.before(KeyPath.KV + bucket + '/' + name, http));

@@ -2,16 +2,12 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.KeyPathFilter;
-import dev.gramme.http.Reply;
-import io.netty.channel.ChannelPipeline;
-import io.netty.handler.flush.FlushConsolidationHandler;
+import dev.gramme.http.RequestBody;
+import dev.gramme.http.connection.DirectAnswers;
 import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
 import io.quarkus.vertx.http.runtime.filters.Filters;
-import io.smallrye.mutiny.Uni;
-import io.smallrye.mutiny.subscription.Cancellable;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
@@ -23,42 +19,34 @@ import jakarta.inject.Singleton;
  */
 @Singleton
 public final class KvShortcut implements HttpServerOptionsCustomizer {
+    /** The lowest that comes before all routes, which would normalise the path in order to match it. */
+    private static final int PRIORITY = 1;
+
     private final KvResource resource;
+    private final DirectAnswers answers = new DirectAnswers();
 
     public KvShortcut(KvResource resource) {
         this.resource = resource;
     }
 
     void registerFilter(@Observes Filters filters) {
-        filters.register(this::handle, 0);
+        filters.register(this::handle, PRIORITY);
     }
 
     private void handle(RoutingContext http) {
         KeyPath path = KeyPathFilter.find(http);
         HttpMethod method = http.request().method();
         boolean isOfValue = path != null && path.area().equals(KeyPath.KV) && path.name() != null && !path.isRange();
-        if (isOfValue && (method == HttpMethod.GET || method == HttpMethod.PUT)) {
-            answer(http, method == HttpMethod.GET ? resource.get(http) : resource.put(http));
+        if (isOfValue && method == HttpMethod.GET) {
+            // Quarkus has paused the request. Its end would be queued, and delivered by a task of its own.
+            if (!RequestBody.isSent(http.request())) {
+                http.request().resume();
+            }
+            answers.send(resource.get(http), http);
+        } else if (isOfValue && method == HttpMethod.PUT) {
+            answers.send(resource.put(http), http);
         } else {
             http.next();
-        }
-    }
-
-    /** Sends the answer of a resource, as the framework would. */
-    public static void answer(RoutingContext http, Uni<Reply> answer) {
-        deferFlushes(((ConnectionBase) http.request().connection()).channel().pipeline());
-        Cancellable running = answer.subscribe().with(reply -> reply.writeTo(http.response()), http::fail);
-        // A closed connection cancels it, as in the framework: an answer would begin the next pipelined request.
-        if (!http.response().ended()) {
-            http.addEndHandler(closed -> running.cancel());
-        }
-    }
-
-    /** Lets the event loop encode all answers that are ready before it makes the system calls that send them. */
-    private static void deferFlushes(ChannelPipeline pipeline) {
-        if (pipeline.get(FlushConsolidationHandler.class) == null) {
-            pipeline.addFirst(new FlushConsolidationHandler(
-                    FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
         }
     }
 
