@@ -35,8 +35,8 @@ class RequestCostTest {
             long ofPut = typicalBytes(loops, http, "PUT", 204);
             long ofGet = typicalBytes(loops, http, "GET", 200);
 
-            assertThat(ofGet).isBetween(1_000L, 15_300L);
-            assertThat(ofPut).isBetween(1_000L, 27_500L);
+            assertThat(ofGet).isBetween(1_000L, 14_800L);
+            assertThat(ofPut).isBetween(1_000L, 25_000L);
         }
     }
 
