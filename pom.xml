@@ -93,6 +93,11 @@
       -H:IncludeResourceBundles=com.sun.org.apache.xerces.internal.impl.msg.XMLMessages,
       <!-- Without a JIT compiler, Netty's object pools cost more than allocation. -->
       -J-Dio.netty.recycler.maxCapacityPerThread=0,
+      <!-- Puts the code that requests run on adjacent pages. -->
+      --features=dev.gramme.runtime.graal.NativeCodeLayout,
+      -J--add-opens=org.graalvm.nativeimage.builder/com.oracle.svm.hosted=ALL-UNNAMED,
+      -J--add-exports=org.graalvm.nativeimage.builder/com.oracle.svm.hosted.code=ALL-UNNAMED,
+      -J--add-exports=org.graalvm.nativeimage.builder/com.oracle.svm.hosted.meta=ALL-UNNAMED,
       ${native.cpu},
       ${native.gc},
       ${native.optimisation},

@@ -12,10 +12,11 @@ import org.jboss.logging.Logger;
  */
 public final class NativePatches {
     static final String GC_POLICY = "gc-policy";
-    private static final List<String> ALL = List.of("crc", "tls-client", GC_POLICY);
+    static final String CODE_LAYOUT = "code-layout";
+    private static final List<String> ALL = List.of("crc", "tls-client", GC_POLICY, CODE_LAYOUT);
 
-    /** The policy only chooses sizes, and a missing member fails the build, so it accepts later patch releases. */
-    private static final Pattern FOR_GC_POLICY = Pattern.compile("25\\.0\\.\\d.*");
+    /** Includes later patch releases, because a missing member fails the build, and no result can change. */
+    private static final Pattern WITH_KNOWN_INTERNALS = Pattern.compile("25\\.0\\.\\d.*");
 
     private static final Build BUILD = thisBuild();
 
@@ -43,8 +44,8 @@ public final class NativePatches {
 
     static List<String> supportedBy(String version) {
         List<String> patches = new ArrayList<>(ALL);
-        if (!FOR_GC_POLICY.matcher(version).matches()) {
-            patches.remove(GC_POLICY);
+        if (!WITH_KNOWN_INTERNALS.matcher(version).matches()) {
+            patches.removeAll(List.of(GC_POLICY, CODE_LAYOUT));
         }
         return List.copyOf(patches);
     }
