@@ -26,8 +26,18 @@ final class NextTick {
      */
     static final long AWAKE_NANOS = 100_000_000L;
 
-    /** A tick follows this many events, so that the work which requests leave behind keeps up with them. */
+    /** A plane that has had more events than this since its last tick is <em>loaded</em>. */
     static final int EVENTS_PER_TICK = 32;
+
+    /**
+     * The longest time between the ticks of a loaded plane, so that the work which requests leave behind keeps up with
+     * them. Each tick takes the loop to another thread and back, so they are no more frequent unless a task is busy.
+     */
+    static final long LOADED_INTERVAL_NANOS = 20_000_000L;
+
+    /** A loaded plane asks its tasks whether they are busy only once in so many events. */
+    private static final int EVENTS_PER_CHECK = 8;
+
     /**
      * The time between ticks while the plane is not awake. {@link StaleRequestGuard} takes a gap of a second between
      * two events for a pause of the whole process, such as a long garbage collection, and then refuses writes for a
@@ -42,6 +52,7 @@ final class NextTick {
     /** Whether a budget has refused background work during or after the last tick. */
     private boolean isWorkHeldBack;
 
+    private boolean isAwake;
     private int eventsSinceTick;
     private long tickedNanos;
     private long awakeUntilNanos;
@@ -112,11 +123,14 @@ final class NextTick {
             tickedNanos = nowNanos;
             eventsSinceTick = 0;
         }
-        boolean isAwake = ++eventsSinceTick > EVENTS_PER_TICK
-                || isWorkHeldBack
-                || nowNanos < awakeUntilNanos
-                || tasks.isAnyBusy();
-        long wantedNanos = isAwake ? nowNanos : Math.min(tickedNanos + IDLE_INTERVAL_NANOS, tasks.dueNanos());
+        boolean isLoaded = ++eventsSinceTick > EVENTS_PER_TICK;
+        if (isWorkHeldBack || nowNanos < awakeUntilNanos) {
+            isAwake = true;
+        } else if (!isLoaded || eventsSinceTick % EVENTS_PER_CHECK == 0) {
+            isAwake = tasks.isAnyBusy();
+        }
+        long latestNanos = tickedNanos + (isLoaded ? LOADED_INTERVAL_NANOS : IDLE_INTERVAL_NANOS);
+        long wantedNanos = isAwake ? nowNanos : Math.min(latestNanos, tasks.dueNanos());
         // An overdue tick stays overdue, or a steady stream of events would postpone it forever.
         if (isAfresh || Math.max(wantedNanos, dueNanos) > nowNanos) {
             long intervals = Math.ceilDiv(Math.max(wantedNanos, nowNanos + 1) - tickedNanos, BUSY_INTERVAL_NANOS);

@@ -46,9 +46,6 @@ final class WaitObserver {
     /** Whether clients wait. */
     private boolean isWatching;
 
-    /** The time of the last tick, or the time since which clients wait if that is later. */
-    private long tickedNanos;
-
     /** The event that the plane handles or has handled last; null while no client waits. */
     private @Nullable DataEvent current;
 
@@ -74,10 +71,10 @@ final class WaitObserver {
         this.clients = clients;
     }
 
-    /** When the loop's next tick is due. While clients wait, the samples may need it sooner than the plane does. */
+    /** When the loop's next tick is due. While clients wait and no other event comes, the samples need one. */
     long tickDueNanos(long now) {
         long ofPlane = plane.dueNanos(now);
-        return isWatching ? Math.min(ofPlane, tickedNanos + INTERVAL_NANOS) : ofPlane;
+        return isWatching ? Math.min(ofPlane, nowNanos + INTERVAL_NANOS) : ofPlane;
     }
 
     /** The last client has its answer. */
@@ -92,10 +89,7 @@ final class WaitObserver {
             return;
         }
         long heldUpNanos = tickDueNanos(now) + LATE_TICK_NANOS;
-        if (!isWatching || event instanceof DataEvent.Tick) {
-            isWatching = true;
-            tickedNanos = now;
-        }
+        isWatching = true;
         boolean wasIdle = now - nowNanos >= IDLE_NANOS;
         nowNanos = now;
         // The earlier of the two: an overdue tick shows that the loop was held up even before the event was queued.
@@ -112,6 +106,7 @@ final class WaitObserver {
         }
         hasBacklog = now - queuedNanos > LATE_TICK_NANOS;
         backlogNanos = queuedNanos;
+        sampleIfDue();
         // A request that was put aside to wait for the disk continues now.
         if (event instanceof DataEvent.Resumed && clientOf(plane.unwrap(event)) instanceof TracedRequest<?> resumed) {
             attribute(resumed, Wait.DISK);

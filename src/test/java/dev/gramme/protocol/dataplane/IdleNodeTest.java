@@ -109,6 +109,23 @@ class IdleNodeTest {
         assertEquals(nowNanos + 35 * MILLI, data.dueNanos(nowNanos + 100 * MILLI));
     }
 
+    @Test
+    void a_loaded_plane_without_background_work_ticks_fifty_times_a_second() {
+        tickDataPlane(2 * SECOND);
+        int ticks = 0;
+
+        for (int i = 1; i <= 10_000; i++) {
+            long nanos = nowNanos + i * MILLI / 10;
+            if (data.dueNanos(nanos) <= nanos) {
+                data.handle(new DataEvent.Tick(), now(nanos));
+                ticks++;
+            }
+            data.handle(new DataEvent.Get(i, new GetCommand(Key.of("b", "k"), RequestOptions.DEFAULT)), now(nanos));
+        }
+
+        assertTrue(ticks >= 45 && ticks <= 55, ticks + " ticks in 1 s");
+    }
+
     /** Returns a cluster whose first exchanges are over. */
     private static MiniCluster restingCluster(ConflictPolicy policy) {
         MiniCluster cluster = new MiniCluster(4, 3);
