@@ -61,6 +61,7 @@ import dev.gramme.runtime.vitals.UnresolvedStart;
 import dev.gramme.runtime.vitals.VitalsWatch;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.settings.Durability;
+import dev.gramme.transport.Burst;
 import dev.gramme.transport.HostAndPort;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -353,6 +354,8 @@ final class NodeParts {
         storage.scrub().setBudget(background.of(BackgroundWork.SCRUB));
         storage.scrub().setIntervalMillis(settings.scrubMillis());
         storage.setBackgroundBudgets(background);
+        // The loops hear of all writes of a group before they acknowledge any, so these share their frames.
+        storage.reportGroupsIn(Burst::run);
         erasure.start();
     }
 

@@ -33,6 +33,7 @@ import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
@@ -112,6 +113,11 @@ public final class NodeStorage implements AutoCloseable {
         } else {
             engine.log.append(logEntry, callback);
         }
+    }
+
+    /** See {@link dev.gramme.storage.log.CommitLog#reportGroupsIn}. */
+    public void reportGroupsIn(Executor together) {
+        engine.log.reportGroupsIn(together);
     }
 
     /** How many bytes of mutations may wait for the log before the store stops admitting large values. */

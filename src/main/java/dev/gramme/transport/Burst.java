@@ -1,19 +1,33 @@
 package dev.gramme.transport;
 
-import java.util.ArrayList;
-import java.util.List;
+import io.netty.util.concurrent.FastThreadLocal;
+import io.vertx.core.Handler;
+import io.vertx.core.impl.ContextInternal;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Lets an event loop handle several requests or messages before it wakes the threads that take the results. Woken at
- * the first result, those would send each one in a frame of its own, with its own signature and system call.
+ * Lets a thread finish one stage for all requests and messages that are ready, before it starts the next stage for
+ * any. Started by the first, that stage would pay for a wake-up, a frame and a system call for each one, and would
+ * find none of its code in the CPU's caches.
  *
- * <p>A wake-up is never dropped, and never waits for a timer.
+ * <p>On an event loop, a burst ends when the ready connections are read, and the tasks that wait now have run. Other
+ * threads have a burst only within {@link #run}. A wake-up is never dropped, and never waits for a timer.
  */
 public final class Burst {
-    private static final ThreadLocal<Burst> OF_THREAD = ThreadLocal.withInitial(Burst::new);
+    private static final Logger LOG = Logger.getLogger(Burst.class);
 
-    private final List<Runnable> flushes = new ArrayList<>();
-    private final List<Runnable> others = new ArrayList<>();
+    private static final FastThreadLocal<Burst> OF_THREAD = new FastThreadLocal<>() {
+        @Override
+        protected Burst initialValue() {
+            return new Burst();
+        }
+    };
+
+    private final Queue<Runnable> wakeUps = new ArrayDeque<>();
+    private final Handler<Void> end = ignored -> end();
     private boolean isOpen;
 
     private Burst() {}
@@ -21,49 +35,54 @@ public final class Burst {
     /** Runs the work, which must not block, and then the wake-ups that it has asked for. */
     public static void run(Runnable work) {
         Burst burst = OF_THREAD.get();
-        if (burst.isOpen) {
-            work.run();
-            return;
-        }
+        boolean isOutermost = !burst.isOpen;
         burst.isOpen = true;
         try {
             work.run();
         } finally {
-            burst.isOpen = false;
-            runAndClear(burst.flushes);
-            runAndClear(burst.others);
-        }
-    }
-
-    private static void runAndClear(List<Runnable> wakeUps) {
-        try {
-            wakeUps.forEach(Runnable::run);
-        } finally {
-            wakeUps.clear();
+            if (isOutermost) {
+                burst.end();
+            }
         }
     }
 
     /**
      * Runs a wake-up at the end of this thread's burst, or at once if there is none.
      *
-     * @param wakeUp only queues a task for an event loop
+     * @param wakeUp runs once, however often this object is passed during the burst. It must not block
      */
     public static void atEnd(Runnable wakeUp) {
         Burst burst = OF_THREAD.get();
-        if (burst.isOpen) {
-            burst.others.add(wakeUp);
-        } else {
+        if (!burst.isOpen && eventLoopContext() instanceof ContextInternal context) {
+            context.unwrap().runOnContext(burst.end);
+            burst.isOpen = true;
+        }
+        if (!burst.isOpen) {
             wakeUp.run();
+        } else if (!burst.wakeUps.contains(wakeUp)) {
+            burst.wakeUps.add(wakeUp);
         }
     }
 
-    /** The same for the flush of a connection, which is needed once for all its messages. */
-    public static void onceAtEnd(Runnable flush) {
-        Burst burst = OF_THREAD.get();
-        if (!burst.isOpen) {
-            flush.run();
-        } else if (!burst.flushes.contains(flush)) {
-            burst.flushes.add(flush);
+    /** Returns the current Vert.x context if this thread is its event loop; otherwise null. */
+    public static @Nullable ContextInternal eventLoopContext() {
+        ContextInternal context = ContextInternal.current();
+        return context != null
+                        && context.isEventLoopContext()
+                        && context.nettyEventLoop().inEventLoop()
+                ? context
+                : null;
+    }
+
+    /** The wake-ups that these ask for belong to the next burst, so that no chain of them holds the thread. */
+    private void end() {
+        isOpen = false;
+        for (int left = wakeUps.size(); left > 0 && !wakeUps.isEmpty(); left--) {
+            try {
+                wakeUps.remove().run();
+            } catch (RuntimeException e) {
+                LOG.error("a wake-up has failed", e);
+            }
         }
     }
 }

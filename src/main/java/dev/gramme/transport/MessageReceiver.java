@@ -33,10 +33,6 @@ final class MessageReceiver {
     }
 
     void received(Batch batch) {
-        Burst.run(() -> deliverAll(batch));
-    }
-
-    private void deliverAll(Batch batch) {
         counts.receivedMessages.add(batch.messages().size());
         counts.receivedBytes.add(batch.bytes());
         batch.skipped().forEach(skipped -> skipped(batch, skipped));

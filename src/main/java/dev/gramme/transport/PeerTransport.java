@@ -183,7 +183,7 @@ public final class PeerTransport implements AutoCloseable {
      * need no other thread. Any thread; never blocks.
      */
     public void runOnEventLoop(Runnable work) {
-        loops.get(ThreadLocalRandom.current().nextInt(loops.size())).run(() -> Burst.run(work));
+        loops.get(ThreadLocalRandom.current().nextInt(loops.size())).run(work);
     }
 
     /** Queues a message. Any thread; never blocks. */

@@ -121,7 +121,7 @@ final class Stripe implements Link.Owner, Dialer.Target {
         } else if (!peer.hasRoomFor(message, encoded.size()) || !offer(message, encoded, deadlineNanos)) {
             returnToSender(message);
         } else if (message instanceof Message.KeyRequest || message instanceof Message.KeyReply) {
-            Burst.onceAtEnd(scheduleFlush);
+            Burst.atEnd(scheduleFlush);
         } else {
             scheduleFlush();
         }

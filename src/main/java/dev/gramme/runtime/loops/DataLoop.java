@@ -168,20 +168,15 @@ public final class DataLoop implements AutoCloseable {
             LongFunction<DataEvent> event,
             @Nullable BiFunction<Failure, String, T> refusal,
             Function<@Nullable Context, @Nullable RequestTrace> traceOf) {
-        return Uni.createFrom().emitter(caller -> {
-            Context context = Vertx.currentContext();
-            long askedNanos = System.nanoTime();
-            // The event loop first reads its other connections, so that the plane handles their requests in a row.
-            RequestTasks.of(context).execute(() -> enqueue(event, refusal, caller, traceOf.apply(context), askedNanos));
-        });
+        return Uni.createFrom()
+                .emitter(caller -> enqueue(event, refusal, caller, traceOf.apply(Vertx.currentContext())));
     }
 
     private <T> void enqueue(
             LongFunction<DataEvent> event,
             @Nullable BiFunction<Failure, String, T> refusal,
             UniEmitter<? super T> caller,
-            @Nullable RequestTrace trace,
-            long askedNanos) {
+            @Nullable RequestTrace trace) {
         if (refusesClients) {
             caller.fail(new NotReadyException("the node is stopping"));
             return;
@@ -195,7 +190,7 @@ public final class DataLoop implements AutoCloseable {
         }
         Consumer<T> client = trace == null
                 ? answer
-                : new TracedRequest<>(trace, asked, answer, environment.traffic(), traffic, askedNanos);
+                : new TracedRequest<>(trace, asked, answer, environment.traffic(), traffic, System.nanoTime());
         if (loop.hasRoom()) {
             EventTask task = new EventTask(asked, request, client);
             long endNanos = task.queuedNanos + TimeUnit.MILLISECONDS.toNanos(DataEvent.timeoutMillis(asked));

@@ -1,8 +1,7 @@
 package dev.gramme.runtime.loops;
 
 import dev.gramme.protocol.core.reads.ReadLane;
-import io.vertx.core.Context;
-import io.vertx.core.Vertx;
+import dev.gramme.transport.Burst;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -92,8 +91,7 @@ public final class DiskReaders implements AutoCloseable {
 
     /** An event loop first runs its other requests, so that their reads can share a thread. */
     private void dispatch(ReaderPool pool) {
-        RequestTasks.of(Context.isOnEventLoopThread() ? Vertx.currentContext() : null)
-                .execute(reportingFailure(pool::dispatch));
+        Burst.atEnd(reportingFailure(pool::dispatch));
     }
 
     private Runnable reportingFailure(Runnable task) {

@@ -2,7 +2,6 @@ package dev.gramme.runtime.loops;
 
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
-import io.vertx.core.Vertx;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
@@ -27,7 +26,7 @@ public final class LoopRequest {
      * now.
      */
     static <T> Consumer<T> answerTo(UniEmitter<? super T> caller) {
-        Executor context = RequestTasks.of(Vertx.currentContext());
+        Executor context = RequestTasks.ofCurrentContext();
         return answer -> context.execute(() -> caller.complete(answer));
     }
 }

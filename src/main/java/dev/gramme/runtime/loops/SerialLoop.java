@@ -1,11 +1,13 @@
 package dev.gramme.runtime.loops;
 
+import dev.gramme.transport.Burst;
 import io.vertx.core.Context;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -16,22 +18,22 @@ import java.util.function.Consumer;
  * which lets the plane handle its timeouts, whenever one is due.
  *
  * <p>The loop has no fixed thread. At any time at most one thread <em>owns</em> it and runs its tasks: either a Vert.x
- * event loop, which must never block, or the loop's worker thread. An event loop that adds a task to an idle loop runs
- * it at once, together with the tasks that other threads add meanwhile (Hendler et al. 2010, "Flat Combining"). So a
- * request whose data is in memory changes no threads. The worker runs the ticks and the tasks that may wait for the
- * disk.
+ * event loop, which must never block, or the loop's worker thread. An event loop that has added tasks claims an idle
+ * loop at the end of its {@link Burst}, and runs them in one turn, together with those of other threads (Hendler et al.
+ * 2010, "Flat Combining"). So a request whose data is in memory changes no threads. The worker runs the ticks and the
+ * tasks that may wait for the disk.
  */
 public final class SerialLoop implements AutoCloseable {
     /** A loop that spends longer than this on its current task counts as stuck, and the liveness check fails. */
     public static final long STUCK_NANOS = 30_000_000_000L;
 
     /** After this time an event loop leaves the other tasks to the worker, because its connections wait. */
-    static final long MAX_TURN_NANOS = 1_000_000;
+    static final long MAX_TURN_NANOS = 4_000_000;
 
     /** The work of a loop that is due at some time. It runs in turn with the tasks. */
     interface Ticks {
         /**
-         * When the next tick is due. The loop asks again after each task, because a task may make the tick due sooner.
+         * When the next tick is due. The loop asks again after each turn, because a task may make the tick due sooner.
          */
         long dueNanos(long nowNanos);
 
@@ -54,11 +56,13 @@ public final class SerialLoop implements AutoCloseable {
     private static final Task TICK = () -> {};
 
     private final Queue<Task> queue = new ConcurrentLinkedQueue<>();
-    /**
-     * How many tasks wait or run. The thread that raises it from 0 owns the loop, until it is 0 again or another thread
-     * takes over.
-     */
+    /** How many tasks wait or run. */
     private final AtomicInteger pending = new AtomicInteger();
+
+    /** The thread that sets this owns the loop, until it clears it or another thread takes over. */
+    private final AtomicBoolean isOwned = new AtomicBoolean();
+
+    private final Runnable claim = () -> stopOnFailure(this::claim);
 
     /** The size of the {@linkplain #offer offered} tasks that wait. */
     private final AtomicLong queuedBytes = new AtomicLong();
@@ -98,6 +102,7 @@ public final class SerialLoop implements AutoCloseable {
         // The worker owns the loop from the beginning, so that nothing runs before start().
         queue.add(TICK);
         pending.set(1);
+        isOwned.set(true);
         workerOwnsLoop = true;
     }
 
@@ -132,20 +137,21 @@ public final class SerialLoop implements AutoCloseable {
      * the loop asked for, so the work in flight limits their number.
      */
     void execute(Task task) {
+        pending.incrementAndGet();
         queue.add(task);
-        if (pending.getAndIncrement() > 0) {
-            return; // The thread that owns the loop runs this task too.
+        Burst.atEnd(claim);
+    }
+
+    private void claim() {
+        if (queue.isEmpty() || !isOwned.compareAndSet(false, true)) {
+            return; // The thread that owns the loop looks at the queue again before it leaves.
         }
-        try {
-            if (Context.isOnEventLoopThread()) {
-                runTurn();
-            } else if (task.mayWait()) {
-                passToWorker();
-            } else {
-                eventLoop.execute(() -> stopOnFailure(this::runTurn));
-            }
-        } catch (RuntimeException | Error e) {
-            stop(e);
+        if (Context.isOnEventLoopThread()) {
+            runTurn();
+        } else if (!(queue.peek() instanceof Task first) || first.mayWait()) {
+            passToWorker();
+        } else {
+            eventLoop.execute(() -> stopOnFailure(this::runTurn));
         }
     }
 
@@ -162,15 +168,16 @@ public final class SerialLoop implements AutoCloseable {
     private void runTurn() {
         long endNanos = System.nanoTime() + MAX_TURN_NANOS;
         while (!endIfClosed()) {
-            Task task = queue.element();
-            if (task.mayWait() || progressNanos - endNanos > 0) {
+            Task task = queue.peek();
+            if (task == null) {
+                if (release()) {
+                    return;
+                }
+            } else if (task.mayWait() || progressNanos - endNanos > 0) {
                 passToWorker();
                 return;
-            }
-            queue.remove();
-            task.run();
-            if (finishTask()) {
-                return;
+            } else {
+                runNext();
             }
         }
     }
@@ -208,7 +215,7 @@ public final class SerialLoop implements AutoCloseable {
         long due = dueNanos;
         long now = System.nanoTime();
         alarmNanos = isTickQueued ? now + STUCK_NANOS : due;
-        // Checked after the alarm is set: either this sees a new due time, or finishTask() sees the alarm.
+        // Checked after the alarm is set: either this sees a new due time, or release() sees the alarm.
         if (!workerOwnsLoop && !closed && dueNanos == due) {
             LockSupport.parkNanos(this, alarmNanos - now);
         }
@@ -222,31 +229,36 @@ public final class SerialLoop implements AutoCloseable {
             if (now - ticks.dueNanos(now) >= 0) {
                 ticks.tick();
             }
-            queue.remove().run();
-            if (finishTask()) {
+            if (!queue.isEmpty()) {
+                runNext();
+            }
+            if (queue.isEmpty() && release()) {
                 return;
             }
         }
     }
 
+    private void runNext() {
+        queue.remove().run();
+        progressNanos = System.nanoTime();
+        pending.decrementAndGet();
+    }
+
     /**
-     * Call this after each task.
+     * Gives the loop up when its queue was found empty.
      *
-     * @return whether it was the last, so that the loop belongs to nobody now
+     * @return false if a task has come meanwhile, and this thread still owns the loop
      */
-    private boolean finishTask() {
-        long now = System.nanoTime();
-        progressNanos = now;
-        // Before the count drops to 0, because only the loop's owner may ask the plane.
-        if (pending.get() == 1) {
-            dueNanos = ticks.dueNanos(now);
-            if (dueNanos - alarmNanos < 0) {
-                earlyAlarm.set(dueNanos);
-            } else {
-                earlyAlarm.cancel();
-            }
+    private boolean release() {
+        // First, because only the loop's owner may ask the plane.
+        dueNanos = ticks.dueNanos(progressNanos);
+        if (dueNanos - alarmNanos < 0) {
+            earlyAlarm.set(dueNanos);
+        } else {
+            earlyAlarm.cancel();
         }
-        return pending.decrementAndGet() == 0;
+        isOwned.set(false);
+        return endIfClosed() || queue.isEmpty() || !isOwned.compareAndSet(false, true);
     }
 
     private void stopOnFailure(Runnable work) {
@@ -276,8 +288,7 @@ public final class SerialLoop implements AutoCloseable {
     public void close() {
         closed = true;
         LockSupport.unpark(worker);
-        // The count never returns to 0 after this, so no other thread can become the owner.
-        if (pending.getAndIncrement() == 0 || worker.getState() == Thread.State.NEW) {
+        if (!isOwned.getAndSet(true) || worker.getState() == Thread.State.NEW) {
             return; // Nobody runs the loop, and nobody will.
         }
         try {

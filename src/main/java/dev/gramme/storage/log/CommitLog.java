@@ -5,6 +5,7 @@ import dev.gramme.storage.log.LogQueue.Entry;
 import dev.gramme.storage.settings.Durability;
 import dev.gramme.storage.settings.StorageSettings;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -46,6 +47,8 @@ public final class CommitLog implements AutoCloseable {
             new LogPauses(System.nanoTime(), what -> LOG.log(System.Logger.Level.WARNING, what));
     private final Runnable onStatusChange;
 
+    private volatile Executor reporter = Runnable::run;
+
     /** Since when entries have been waiting without any of them being written; 0 if none waits. */
     private volatile long stalledSinceNanos;
 
@@ -83,6 +86,11 @@ public final class CommitLog implements AutoCloseable {
         this.onStatusChange = onStatusChange;
         this.thread = new Thread(this::run, "gramme-log-" + settings.node());
         thread.setDaemon(true);
+    }
+
+    /** @param together runs all callbacks of a group, at once and on the log's thread */
+    public void reportGroupsIn(Executor together) {
+        reporter = together;
     }
 
     public void start() {
@@ -355,9 +363,8 @@ public final class CommitLog implements AutoCloseable {
             stalledSinceNanos = queue.isEmpty() ? 0 : System.nanoTime();
         }
         boolean isWritten = commit == LogWriter.Commit.WRITTEN;
-        for (Entry entry : group) {
-            report(entry, isWritten ? PersistCallback.Outcome.DURABLE : PersistCallback.Outcome.BROKEN);
-        }
+        PersistCallback.Outcome outcome = isWritten ? PersistCallback.Outcome.DURABLE : PersistCallback.Outcome.BROKEN;
+        reporter.execute(() -> group.forEach(entry -> report(entry, outcome)));
         return group.size();
     }
 

@@ -2,6 +2,7 @@ package dev.gramme.runtime.loops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.transport.Burst;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.vertx.core.Vertx;
 import io.vertx.core.impl.ContextInternal;
@@ -28,7 +29,7 @@ class RequestTasksTest {
     private int tasksOf(Runnable work) throws Exception {
         CompletableFuture<Integer> ended = new CompletableFuture<>();
         request.runOnContext(ignored -> {
-            work.run();
+            Burst.run(work);
             int tasks = ((SingleThreadEventExecutor) request.nettyEventLoop()).pendingTasks();
             request.runOnContext(later -> ended.complete(tasks));
         });
@@ -51,12 +52,23 @@ class RequestTasksTest {
         vertx.exceptionHandler(failure -> done.add(failure.getMessage()));
 
         tasksOf(() -> {
-            RequestTasks.of(request).execute(() -> {
+            RequestTasks.ofCurrentContext().execute(() -> {
                 throw new IllegalStateException("broken");
             });
-            RequestTasks.of(request).execute(() -> done.add("next"));
+            RequestTasks.ofCurrentContext().execute(() -> done.add("next"));
         });
 
         assertThat(done).containsExactly("broken", "next");
+    }
+
+    @Test
+    void the_outcomes_of_different_requests_share_a_task_and_keep_their_contexts() throws Exception {
+        List<ContextInternal> requests = List.of(request.duplicate(), request.duplicate(), request.duplicate());
+
+        int tasks = tasksOf(() -> requests.forEach(each ->
+                each.dispatch(() -> RequestTasks.ofCurrentContext().execute(() -> done.add(Vertx.currentContext())))));
+
+        assertThat(tasks).isEqualTo(1);
+        assertThat(done).isEqualTo(requests);
     }
 }

@@ -104,15 +104,15 @@ class SerialLoopTest {
     }
 
     @Test
-    void an_event_loop_runs_its_task_at_once_and_leaves_what_may_wait_for_the_disk() throws InterruptedException {
+    void an_event_loop_runs_its_tasks_in_one_turn_and_leaves_what_may_wait_for_the_disk() throws InterruptedException {
         startAndAwaitIdle();
         runOnEventLoop(() -> {
             loop.execute(new Quick(this::addThread));
             done.add("back");
             loop.execute(this::addThread);
         });
-        assertEquals("vert.x-eventloop-thread", next());
         assertEquals("back", next());
+        assertEquals("vert.x-eventloop-thread", next());
         assertEquals("gramme-test", next());
     }
 
