@@ -49,7 +49,8 @@ public final class Burst {
     /**
      * Runs a wake-up at the end of this thread's burst, or at once if there is none.
      *
-     * @param wakeUp runs once, however often this object is passed during the burst. It must not block
+     * @param wakeUp runs once, however often this object is passed during the burst. It must not block. Reuse
+     *     the object, because each call searches those that wait
      */
     public static void atEnd(Runnable wakeUp) {
         Burst burst = OF_THREAD.get();

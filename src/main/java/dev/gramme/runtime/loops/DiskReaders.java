@@ -40,6 +40,9 @@ public final class DiskReaders implements AutoCloseable {
     private static final int CHECK_MILLIS = 3;
 
     private final Map<ReadLane, ReaderPool> lanes = new EnumMap<>(ReadLane.class);
+    /** One object for each lane, so that a {@link Burst} runs it once for all its reads. */
+    private final Map<ReadLane, Runnable> dispatches = new EnumMap<>(ReadLane.class);
+
     private final Consumer<Throwable> onFailure;
 
     /** The permits bound their number. The thread that has worked last is called first, because its caches are warm. */
@@ -66,7 +69,9 @@ public final class DiskReaders implements AutoCloseable {
                 case RECORDS -> RECORD_READS;
                 case LARGE, BACKGROUND, BULK -> largeReads;
             };
-            lanes.put(lane, new ReaderPool(permits, threads, this::checkLater, System::nanoTime));
+            ReaderPool pool = new ReaderPool(permits, threads, this::checkLater, System::nanoTime);
+            lanes.put(lane, pool);
+            dispatches.put(lane, reportingFailure(pool::dispatch));
         }
     }
 
@@ -77,21 +82,19 @@ public final class DiskReaders implements AutoCloseable {
 
     /** Runs a read as soon as its lane has a permit. {@link #release} must follow. */
     void submit(ReadLane lane, Runnable read) {
-        ReaderPool pool = poolOf(lane);
-        pool.add(reportingFailure(read));
-        dispatch(pool);
+        poolOf(lane).add(reportingFailure(read));
+        dispatch(lane);
     }
 
     void release(ReadLane lane) {
-        ReaderPool pool = poolOf(lane);
-        if (pool.release()) {
-            dispatch(pool);
+        if (poolOf(lane).release()) {
+            dispatch(lane);
         }
     }
 
     /** An event loop first runs its other requests, so that their reads can share a thread. */
-    private void dispatch(ReaderPool pool) {
-        Burst.atEnd(reportingFailure(pool::dispatch));
+    private void dispatch(ReadLane lane) {
+        Burst.atEnd(Objects.requireNonNull(dispatches.get(lane)));
     }
 
     private Runnable reportingFailure(Runnable task) {
