@@ -91,7 +91,13 @@ public final class IndexUpkeep implements OutboxConsumer {
      * waiting for that, so a removal of entries that was put off begins now.
      */
     public boolean isChecked(int partition, ClusterState cluster) {
-        return !passes.hurryRemovals() && !passes.isBusy() && !passes.owesCheck(partition, cluster);
+        boolean awaitsCheck = runsPasses(cluster) && passes.hurryRemovals();
+        return !awaitsCheck && !passes.isBusy() && !passes.owesCheck(partition, cluster);
+    }
+
+    /** Passes also remove the entries of dropped indexes, so they go on after the last index is gone. */
+    private static boolean runsPasses(ClusterState cluster) {
+        return cluster.buckets().hasAny(Catalogue.Kind.ONCE_INDEXED);
     }
 
     /**
@@ -154,8 +160,7 @@ public final class IndexUpkeep implements OutboxConsumer {
      */
     public void tick(EventContext event) {
         delivery.tick(event);
-        // Passes also remove the entries of dropped indexes, so they go on after the last index is gone.
-        if (event.cluster().buckets().hasAny(Catalogue.Kind.ONCE_INDEXED)) {
+        if (runsPasses(event.cluster())) {
             passes.tick(budget, event);
         }
         requests.sendAll(event);

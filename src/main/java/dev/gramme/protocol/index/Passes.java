@@ -124,13 +124,12 @@ final class Passes {
         removalNanos = null;
     }
 
-    /** Ends the delay of a check for entries to remove. Returns whether there was one. */
+    /** Ends the delay of a check for entries to remove. Returns whether a check was asked for, and has not begun. */
     boolean hurryRemovals() {
-        if (removalNanos == null) {
-            return false;
+        if (removalNanos != null) {
+            checkAgain();
         }
-        checkAgain();
-        return true;
+        return nextCheckNanos == Long.MIN_VALUE;
     }
 
     /** @param bucket null for all */

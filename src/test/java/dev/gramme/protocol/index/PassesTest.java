@@ -131,6 +131,16 @@ class PassesTest implements IndexStore {
         assertThat(passes.hurryRemovals()).isFalse();
     }
 
+    @Test
+    void an_erasure_waits_until_the_check_that_it_has_hurried_begins() {
+        addTables();
+        assertThat(checksAfter(table(0).retired().at(2))).isZero();
+        passes.hurryRemovals();
+
+        assertThat(passes.isBusy()).isFalse();
+        assertThat(passes.hurryRemovals()).isTrue();
+    }
+
     private void addTables() {
         isIncomplete = false;
         IntStream.range(0, 400).forEach(i -> change(table(i)));
