@@ -19,7 +19,7 @@ import jakarta.inject.Singleton;
  */
 @Singleton
 public final class KvShortcut implements HttpServerOptionsCustomizer {
-    /** The lowest that comes before all routes, which would normalise the path in order to match it. */
+    /** After the other filters and the console's files, and before the routes of the two APIs. */
     private static final int PRIORITY = 1;
 
     private final KvResource resource;
