@@ -121,7 +121,23 @@ public final class Recoveries {
     public boolean mustBeConfirmed(NodeId node) {
         return isCalmFor(node)
                 && reachesMajority(node)
-                && cluster.rings().settled().members().size() > 1;
+                && cluster.rings().settled().members().size() > 1
+                && !mayAwaitEndOfChange(cluster.node(node));
+    }
+
+    /**
+     * Whether the node can't reach a majority of its ring, and may not have heard yet that others have just settled the
+     * next one, as when it replaces one of two members.
+     */
+    private boolean mayAwaitEndOfChange(SimNode node) {
+        if (!(node.process() instanceof NodeProcess process)) {
+            return false;
+        }
+        Ring own = process.topology().settled();
+        long sinceNanos = cluster.timeline().nowNanos() - DETECTION_NANOS - farNanos();
+        return own.version() < cluster.rings().settled().version()
+                && cluster.rings().since(sinceNanos).anyMatch(ring -> ring.version() == own.version())
+                && 2 * reached(node.id(), own.memberIds()) <= own.members().size();
     }
 
     /**
@@ -157,11 +173,15 @@ public final class Recoveries {
 
     private boolean reachesMajority(NodeId node) {
         Set<NodeId> members = cluster.rings().settled().memberIds();
-        long reached = members.stream()
+        return 2 * reached(node, members)
+                > Math.max(members.size(), cluster.nodes().size());
+    }
+
+    private long reached(NodeId node, Set<NodeId> members) {
+        return members.stream()
                 .filter(other ->
                         cluster.node(other).isWorking() && cluster.network().isConnected(node, other))
                 .count();
-        return 2 * reached > Math.max(members.size(), cluster.nodes().size());
     }
 
     /** {@code StaleRequestGuard} refuses puts for half a second, from a loop's first event after the pause. */

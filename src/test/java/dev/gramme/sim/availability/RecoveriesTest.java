@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RecoveriesTest {
@@ -81,15 +82,60 @@ class RecoveriesTest {
         assertThat(recoveries.mayRepeatChangeTo(next, other)).isFalse();
     }
 
+    @Test
+    void the_successor_of_one_of_two_members_need_not_be_confirmed_before_it_hears_that_the_change_has_ended() {
+        SimCluster two = IntStream.rangeClosed(1, 30)
+                .mapToObj(RecoveriesTest::replaceOneOfTwoUntilAnyHasSettled)
+                .filter(each -> each.nodes().getLast().process().topology().target() != null)
+                .findFirst()
+                .orElseThrow();
+        Recoveries ofTwo = new Recoveries(two);
+        SimNode successor = two.nodes().getLast();
+        assertThat(successor.process().view().isCurrent()).isFalse();
+        assertThat(ofTwo.mustBeConfirmed(successor.id())).isFalse();
+        assertThat(ofTwo.mustBeConfirmed(two.nodes().getFirst().id())).isTrue();
+
+        advanceUntil(two.timeline(), () -> successor.process().topology().target() == null);
+        assertThat(successor.process().view().isCurrent()).isTrue();
+        assertThat(ofTwo.mustBeConfirmed(successor.id())).isTrue();
+    }
+
+    private static SimCluster replaceOneOfTwoUntilAnyHasSettled(int seed) {
+        Scenario scenario = Scenario.named("a dead node of two replicas is replaced");
+        SimCluster two = new SimCluster(scenario.withNodes(2, 2), seed, Tampering.NONE, new Trace(null));
+        SimNode survivor = two.nodes().getFirst();
+        SimNode dead = two.nodes().getLast();
+        two.nodes().forEach(SimNode::start);
+        two.timeline().runUntil(3 * Timeline.SECOND);
+        two.pool().destroy(dead);
+        SimNode successor = two.pool().addLike(dead.claim());
+        successor.start();
+        two.timeline().runUntil(13 * Timeline.SECOND);
+        administer(survivor, Operator.replace(dead.id(), successor.id()));
+        RingPlan plan =
+                requireNonNull(administer(survivor, new ClusterCommand.Plan()).plan());
+        survivor.process().administer(new ClusterCommand.Commit(plan.id()), any -> {});
+        long next = plan.after().version();
+        advanceUntil(two.timeline(), () -> two.rings().settled().version() == next);
+        return two;
+    }
+
     private ClusterCommandOutcome administer(ClusterCommand command) {
+        return administer(starting, command);
+    }
+
+    private static ClusterCommandOutcome administer(SimNode asked, ClusterCommand command) {
         List<ClusterCommandOutcome> answers = new ArrayList<>();
-        starting.process().administer(command, answers::add);
-        advanceUntil(() -> !answers.isEmpty());
+        asked.process().administer(command, answers::add);
+        advanceUntil(asked.cluster().timeline(), () -> !answers.isEmpty());
         return answers.getFirst();
     }
 
     private void advanceUntil(BooleanSupplier condition) {
-        Timeline timeline = cluster.timeline();
+        advanceUntil(cluster.timeline(), condition);
+    }
+
+    private static void advanceUntil(Timeline timeline, BooleanSupplier condition) {
         long deadlineNanos = timeline.nowNanos() + 10 * Timeline.SECOND;
         while (!condition.getAsBoolean() && timeline.nowNanos() < deadlineNanos) {
             timeline.runUntil(timeline.nowNanos() + Timeline.MILLI / 200);
