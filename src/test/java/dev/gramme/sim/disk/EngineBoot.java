@@ -69,18 +69,23 @@ final class EngineBoot {
         int promised = promised(end);
         DiskContents expected = start.copy();
         written.subList(0, promised).forEach(each -> each.record.forEach(expected::apply));
-        List<Mutation> missing = found.changesTo(expected);
-        for (Written next : written.subList(promised, written.size())) {
-            if (found.hasSameContents(expected)) {
-                break;
+        List<Mutation> closest = found.changesTo(expected);
+        int closestRecords = promised;
+        for (int records = promised; !found.hasSameContents(expected); records++) {
+            List<Mutation> missing = found.changesTo(expected);
+            if (missing.size() < closest.size()) {
+                closest = missing;
+                closestRecords = records;
             }
-            next.record.forEach(expected::apply);
+            if (records == written.size()) {
+                return Optional.of("after " + end + ", the engine holds no prefix of " + records
+                        + " records that includes the " + promised + " acknowledged ones. The closest has "
+                        + closestRecords + ", and differs by " + describe(closest) + " of " + closest.size()
+                        + " mutations");
+            }
+            written.get(records).record.forEach(expected::apply);
         }
-        return found.hasSameContents(expected)
-                ? Optional.empty()
-                : Optional.of("after " + end + ", the engine holds no prefix of " + written.size()
-                        + " records that includes the " + promised + " acknowledged ones. Those differ by "
-                        + describe(missing));
+        return Optional.empty();
     }
 
     static List<String> describe(List<Mutation> mutations) {

@@ -16,7 +16,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -69,6 +69,10 @@ final class RealEngine implements AutoCloseable {
         return storage;
     }
 
+    EngineLimits limits() {
+        return limits;
+    }
+
     int partitions() {
         return partitions;
     }
@@ -93,19 +97,20 @@ final class RealEngine implements AutoCloseable {
     }
 
     /**
-     * Runs a checkpoint or a compaction. {@code meanwhile} runs before the fsync of each file, and must not wait.
+     * Runs a checkpoint or a compaction. {@code meanwhile} begins before the fsync of a file, unless it is still
+     * running, and must not wait for the log.
      *
      * @return whether a checkpoint has succeeded, so that all earlier records are durable
      */
     boolean maintain(Runnable meanwhile) {
         Thread caller = Thread.currentThread();
         var fault = disk.fsyncing;
-        AtomicBoolean isWriting = new AtomicBoolean();
+        List<CompletableFuture<Void>> runs = new ArrayList<>();
         disk.fsyncing = name -> {
-            // A write may open a file, and fsync that. No other write must overtake it then.
-            if (Thread.currentThread().equals(caller) && name.endsWith(".mv") && !isWriting.getAndSet(true)) {
-                meanwhile.run();
-                isWriting.set(false);
+            if (Thread.currentThread().equals(caller)
+                    && name.endsWith(".mv")
+                    && runs.stream().allMatch(CompletableFuture::isDone)) {
+                runs.add(CompletableFuture.runAsync(meanwhile, RealEngine::runUntilBlocked));
             }
             return fault.apply(name);
         };
@@ -125,6 +130,18 @@ final class RealEngine implements AutoCloseable {
             return false;
         } finally {
             disk.fsyncing = fault;
+            runs.forEach(Fixture::await);
+        }
+    }
+
+    /**
+     * The caller holds the lock of the file that it is flushing. On its thread, a write would pass that lock, and could
+     * close the file to open another. So the work gets a thread of its own, like a data loop.
+     */
+    private static void runUntilBlocked(Runnable work) {
+        Thread loop = Thread.ofPlatform().daemon().start(work);
+        while (loop.getState() == Thread.State.RUNNABLE) {
+            LockSupport.parkNanos(100_000);
         }
     }
 
