@@ -144,4 +144,18 @@ class PurgeMutationTest {
             assertEquals(PurgeFence.of(2), again.store().purgedFence(1));
         }
     }
+
+    @Test
+    void the_fence_of_a_purge_without_keys_survives_a_crash_during_a_quarantine() {
+        NodeStorage storage = NodeStorage.open(settings(directory));
+        assertTrue(storage.checkpoint());
+        persistNow(storage, purge(1, PurgeFence.of(5)), set(2, state(1, "in the only chosen partition")));
+        assertTrue(Fixture.partialCheckpoint(storage));
+        persistNow(storage, new Mutation.QuarantinePartition(1));
+        // A merge does this, before a checkpoint has carried out the quarantine.
+        Fixture.partitionFiles(storage).context().checkpointed().write();
+        try (NodeStorage recovered = after(Stop.CRASH, storage)) {
+            assertEquals(PurgeFence.of(5), recovered.store().purgedFence(1));
+        }
+    }
 }

@@ -108,7 +108,13 @@ public final class MemtableFlusher {
     public boolean isWritten(int partition) {
         // A concurrent drop may empty the memtable. A power failure could undo that drop, and the file would then lack
         // the discarded changes. So look for a drop after reading the size.
-        return bytes(partition) == 0 && !memtables[partition].top().hidesFile();
+        if (bytes(partition) > 0) {
+            return false;
+        }
+        Layer layer = memtables[partition].top();
+        // A purge may have raised the fence, and removed nothing. The log must keep that purge until a flush, because
+        // the checkpoint file goes back to the flushed fence while a quarantine may be undone.
+        return !layer.hidesFile() && !layer.purgedFence().isNewerThan(PurgeFence.of(flushedFences.get(partition)));
     }
 
     /** Whether {@link #flush} would delete or quarantine the partition's file. */
