@@ -105,6 +105,19 @@ public final class NodeStorage implements AutoCloseable {
                     logEntry.states().stream().mapToLong(MemtableEntry::size).sum());
             logEntry = applier.hasBases(logEntry) ? logEntry : logEntry.whole();
         }
+        if (!logEntry.hasParts()) {
+            applyAndAppend(logEntry, done);
+            return;
+        }
+        engine.log.beginApplying(logEntry);
+        try {
+            applyAndAppend(logEntry, done);
+        } finally {
+            engine.log.endApplying(logEntry);
+        }
+    }
+
+    private void applyAndAppend(LogEntry logEntry, PersistCallback done) {
         // From here on every outcome must go to this callback, not to done: it also confirms drops.
         PersistCallback callback = applier.apply(logEntry, done);
         engine.checkpointer.wake();

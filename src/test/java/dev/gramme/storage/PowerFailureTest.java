@@ -37,6 +37,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,6 +114,34 @@ class PowerFailureTest {
             isFound = !new Trial(seed, true).run().isEmpty();
         }
         assertTrue(isFound);
+    }
+
+    @Test
+    void a_checkpoint_keeps_no_half_of_a_record_that_its_loop_is_still_applying() throws IOException {
+        Fixture.createComplete(temporary);
+        PowerFailureDisk disk = new PowerFailureDisk(1);
+        NodeStorage storage = NodeStorage.open(settings(temporary), disk);
+        Thread loop = Thread.currentThread();
+        AtomicBoolean isCheckpointed = new AtomicBoolean();
+        disk.reading = (name, place) -> {
+            // The loop has set key 1, and waits for the disk to find out whether it may purge key 2.
+            if (Thread.currentThread().equals(loop) && !isCheckpointed.get()) {
+                isCheckpointed.set(Fixture.await(CompletableFuture.supplyAsync(storage::checkpoint)));
+                disk.left.set(-1);
+            }
+            return null;
+        };
+        VersionSet changed = Fixture.state(3, "changed");
+        KeyDigest purged = new KeyDigest(key(2), StateDigest.of(Fixture.state(2, "two")));
+        Fixture.persist(storage, set(1, changed), new Mutation.Purge(2, PurgeFence.NONE, List.of(purged)));
+        storage.crash();
+        disk.failPower(temporary);
+
+        assertTrue(isCheckpointed.get());
+        try (NodeStorage recovered = NodeStorage.open(settings(temporary))) {
+            assertEquals(changed, read(recovered, 1));
+            assertEquals(VersionSet.EMPTY, read(recovered, 2));
+        }
     }
 
     @Test

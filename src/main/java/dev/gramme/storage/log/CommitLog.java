@@ -4,6 +4,7 @@ import dev.gramme.storage.background.ThreadShutdown;
 import dev.gramme.storage.log.LogQueue.Entry;
 import dev.gramme.storage.settings.Durability;
 import dev.gramme.storage.settings.StorageSettings;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +34,9 @@ public final class CommitLog implements AutoCloseable {
     private final FrameBuffer frame = new FrameBuffer();
     private final CommitInterval interval = new CommitInterval();
     private final LogQueue queue = new LogQueue();
+    /** The entries between {@link #beginApplying} and {@link #endApplying}; at most one for each data loop. */
+    private final List<LogEntry> applying = new ArrayList<>();
+
     private final Thread thread;
     private final int maxQueuedMutations;
     /** Many small mutations may wait, but not many large ones. */
@@ -116,6 +120,21 @@ public final class CommitLog implements AutoCloseable {
         return false;
     }
 
+    /** Memory is about to show the entry, one mutation after the other, before it is {@linkplain #append queued}. */
+    public void beginApplying(LogEntry logEntry) {
+        synchronized (lock) {
+            applying.add(logEntry);
+        }
+    }
+
+    /** Call this after the entry is queued, and before its loop applies the next one. */
+    @SuppressWarnings("ReferenceEquality") // Comparing the mutations would be slow, and gain nothing.
+    public void endApplying(LogEntry logEntry) {
+        synchronized (lock) {
+            applying.removeIf(each -> each == logEntry);
+        }
+    }
+
     /** Whether no further write may be admitted. Never blocks. */
     public boolean isQueueFull() {
         return queue.mutations() >= maxQueuedMutations || queue.bytes() >= maxQueuedBytes + maxQueuedBytes / 8;
@@ -174,13 +193,16 @@ public final class CommitLog implements AutoCloseable {
     }
 
     /**
-     * Waits until each log entry that was queued before is fsynced, even if the log should pause. It does not wait for
-     * room on the disk, because the caller may be the one who frees some.
+     * Waits until each log entry that was queued before, or is being applied, is fsynced, even if the log should pause.
+     * It does not wait for room on the disk, because the caller may be the one who frees some.
      *
      * @return false if the disk has no room for them now, the log is broken, or the caller was interrupted
      */
     public boolean fsync() {
         synchronized (lock) {
+            // A file may hold a part of an entry that its loop has yet to queue. That loop may be waiting for a lock of
+            // the caller, so log a copy instead of waiting for it. Replaying an entry twice does no harm.
+            applying.forEach(logEntry -> append(logEntry.whole(), outcome -> {}));
             long awaited = appendedEntries;
             long earlierAttempts = attempts;
             awaitedEntries = awaited;

@@ -22,6 +22,11 @@ public record LogEntry(List<Mutation> mutations, List<MemtableEntry> states) {
         return new LogEntry(mutations, states);
     }
 
+    /** Whether memory can show a part of it. A purge changes a fence and several keys. */
+    public boolean hasParts() {
+        return mutations.size() != 1 || mutations.getFirst() instanceof Mutation.Purge;
+    }
+
     public boolean hasDeltas() {
         for (int i = 0; i < mutations.size(); i++) {
             if (mutations.get(i) instanceof Mutation.SetState set && set.delta() != null) {
