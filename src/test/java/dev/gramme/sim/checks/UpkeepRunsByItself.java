@@ -1,18 +1,24 @@
 package dev.gramme.sim.checks;
 
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.report.MetricEvent;
+import dev.gramme.protocol.index.Entries;
 import dev.gramme.sim.availability.Recoveries;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
+import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Write;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -76,12 +82,26 @@ public final class UpkeepRunsByItself {
         boolean hasIndexes = cluster.rings().settled().memberIds().stream()
                 .map(cluster::node)
                 .filter(SimNode::isUp)
-                .flatMap(node -> node.buckets().values().stream())
-                .anyMatch(bucket -> !bucket.indexes().all().isEmpty());
+                .anyMatch(UpkeepRunsByItself::hasIndexToCheck);
         if (hasIndexes && indexPasses() == passesBefore) {
             undone.add("no index was checked for a day");
         }
         return undone;
+    }
+
+    /** The daily check skips an index in a partition that has neither keys of its bucket nor entries. */
+    private static boolean hasIndexToCheck(SimNode node) {
+        Set<String> checked = new HashSet<>();
+        for (BucketProperties bucket : node.buckets().values()) {
+            for (Index index : bucket.indexes().all()) {
+                checked.add(bucket.bucket());
+                checked.add(Entries.bucketOf(bucket.bucket(), index));
+            }
+        }
+        DiskContents stored = node.disk().visible();
+        return stored.partitionsWithStates().stream()
+                .flatMap(partition -> stored.partition(partition).keySet().stream())
+                .anyMatch(key -> checked.contains(key.bucket()));
     }
 
     /** Returns the clients' keys that have only tombstones, except those that a wrong clock has dated ahead. */
