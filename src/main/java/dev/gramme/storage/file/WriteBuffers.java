@@ -1,6 +1,8 @@
 package dev.gramme.storage.file;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -54,17 +56,32 @@ public final class WriteBuffers {
     /** Runs {@code write}, which writes to {@code store}, with the buffer. */
     void lend(MVStore store, Runnable write) {
         FileStore<?> file = store.getFileStore();
-        WriteBuffer lent = spare.getAndSet(null);
+        WriteBuffer lent = Objects.requireNonNullElseGet(spare.getAndSet(null), ErasingBuffer::new);
         // MVStore has a pool of buffers for each file. "Releasing" puts ours into it, and "getting" takes it out again.
-        file.releaseWriteBuffer(lent == null ? new WriteBuffer() : lent);
+        file.releaseWriteBuffer(lent);
+        WriteBuffer used;
         try {
             write.run();
         } finally {
-            // MVStore pads a chunk to whole blocks with whatever the buffer holds. That would copy values into other
-            // files, where no erasure looks for them.
-            WriteBuffer used = file.getWriteBuffer();
-            Arrays.fill(used.getBuffer().array(), (byte) 0);
+            used = file.getWriteBuffer();
+        }
+        // MVStore replaces a buffer that has grown too large. After a failed write, nobody knows how much is in it.
+        if (used instanceof ErasingBuffer) {
             spare.set(used);
+        }
+    }
+
+    /**
+     * MVStore pads a chunk to whole blocks with whatever its buffer holds. That would copy values into other files,
+     * where no erasure looks for them. It clears a buffer before each use, and this one then zeroes its last chunk.
+     */
+    private static final class ErasingBuffer extends WriteBuffer {
+        @Override
+        public WriteBuffer clear() {
+            ByteBuffer last = getBuffer();
+            int chunkBytes = last.limit() < last.capacity() ? last.limit() : last.position();
+            Arrays.fill(last.array(), 0, chunkBytes, (byte) 0);
+            return super.clear();
         }
     }
 }

@@ -2,9 +2,15 @@ package dev.gramme.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StateFileTest {
     private static final byte[] KEY = {1};
@@ -39,5 +45,31 @@ class StateFileTest {
         } finally {
             reopened.abandon();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3_000, 1_500_000, 5_000_000})
+    void the_shared_buffer_pads_no_file_with_the_bytes_of_another(int valueBytes) throws IOException {
+        WriteBuffers buffers = new WriteBuffers();
+        String secret = "secret";
+
+        for (String name : List.of("first", "second")) {
+            StateFile file = StateFile.open(
+                    directory.resolve(name),
+                    directory.resolve(name).toString(),
+                    StateFile.FileVersion.UNKNOWN,
+                    /* cacheMegabytes= */ 0,
+                    "states",
+                    buffers);
+            byte[] large = secret.repeat(valueBytes / secret.length()).getBytes(StandardCharsets.US_ASCII);
+            file.map("states").put(KEY, name.equals("first") ? large : VALUE);
+            file.commit();
+            file.abandon();
+        }
+
+        assertThat(Files.readString(directory.resolve("first"), StandardCharsets.ISO_8859_1))
+                .contains(secret);
+        assertThat(Files.readString(directory.resolve("second"), StandardCharsets.ISO_8859_1))
+                .doesNotContain(secret);
     }
 }
