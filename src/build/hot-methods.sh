@@ -5,14 +5,13 @@ set -euo pipefail
 export LC_ALL=C
 [ $# -gt 0 ] || { echo "usage: $0 PERF.DATA..." >&2; exit 2; }
 
+# perf prints a stack for each sample, the running method first. A symbol ends with a hash of the method's signature.
 methods=$(
   for profile in "$@"; do perf script -i "$profile" -F ip,sym; done |
-    awk '{ print $2 }' |
-    sed -En 's/[$][$]L[0-9a-f]+_/_/; s/^([^_]+)_[[:alnum:]]{22}$/\1 new/p; s/^([^_]+)_(.+)_[[:alnum:]]{22}$/\1 \2/p' |
-    sort -u
+    awk 'NF == 0 { depth = 0; next }
+      { samples[$2] += depth++ == 0 ? 1 : 0.1 }
+      END { for (symbol in samples) if (samples[symbol] >= 6) print symbol }' |
+    sed -En '/_[[:alnum:]]{22}$/p' | sort
 )
 [ -n "$methods" ] || { echo "the profiles name no methods: build with -H:-DeleteLocalSymbols" >&2; exit 1; }
-awk 'BEGIN { printf "# Written by src/build/hot-methods.sh." }
-  $1 != last { last = $1; printf "\n%s", $1 }
-  { printf " %s", $2 }
-  END { print "" }' <<<"$methods" >"$(dirname "$0")/../main/resources/dev/gramme/runtime/graal/hot-methods.txt"
+printf '%s\n' "$methods" >"$(dirname "$0")/../main/resources/dev/gramme/runtime/graal/hot-methods.txt"
