@@ -25,6 +25,8 @@ public final class ReplacedWrites {
 
     public static final ReplacedWrites NONE = new ReplacedWrites(new long[0]);
 
+    private static final long HALF_A_DAY = HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS / 2);
+
     /** Hash of the idempotency key, time, actor and counter of the dot, digest of the value. */
     private static final int FIELDS = 5;
 
@@ -282,14 +284,18 @@ public final class ReplacedWrites {
         return new ReplacedWrites(appended, resent);
     }
 
+    /** Whether the newest entry comes from a clock that was so far ahead that it may have pushed out recent ones. */
+    public boolean isFarAhead(long nowMillis) {
+        return size > 0 && time(size - 1) - HybridLogicalClock.firstOf(nowMillis) >= HALF_A_DAY;
+    }
+
     /**
      * Takes back recent entries of {@code before}. If the newest entry comes from a clock that was far ahead, they look
      * more than a day old in comparison, and the union has dropped them. With their own times they would be dropped
      * again, so they are dated half a day before the newest, one tick apart to keep their order.
      */
     ReplacedWrites keepingRecent(ReplacedWrites before, long nowMillis) {
-        long margin = HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS / 2);
-        if (size == 0 || time(size - 1) - HybridLogicalClock.firstOf(nowMillis) < margin) {
+        if (!isFarAhead(nowMillis)) {
             return this;
         }
         long newest = time(size - 1);
@@ -302,7 +308,7 @@ public final class ReplacedWrites {
                     && isTooOld(entry.time(), newest)
                     && !hasKeyFrom(0, entry.keyHash())) {
                 kept = kept.with(
-                        new ReplacedWrite(entry.keyHash(), newest - margin + i, entry.dot(), entry.valueDigest()));
+                        new ReplacedWrite(entry.keyHash(), newest - HALF_A_DAY + i, entry.dot(), entry.valueDigest()));
             }
         }
         return kept;

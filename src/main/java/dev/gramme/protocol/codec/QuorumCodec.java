@@ -61,6 +61,10 @@ final class QuorumCodec {
         out.fence(m.fence());
         out.varint(m.ring());
         out.optional(m.delta(), delta -> StateDeltas.write(out, delta));
+        out.flag(m.replacedDigest() != 0);
+        if (m.replacedDigest() != 0) {
+            out.int64(m.replacedDigest());
+        }
     }
 
     static int payloadBytes(Message.ReplicaPut m) {
@@ -75,7 +79,8 @@ final class QuorumCodec {
                 FieldCodec.readNodeOrNone(in),
                 in.fence("a fence"),
                 in.varint("a ring's version"),
-                in.flag("whether a delta follows") ? StateDeltas.read(in) : null);
+                in.flag("whether a delta follows") ? StateDeltas.read(in) : null,
+                in.flag("whether a digest follows") ? in.int64("the replaced digest") : 0);
     }
 
     static void writePutReply(ByteWriter out, Message.ReplicaPutReply m) {

@@ -323,6 +323,8 @@ public sealed interface Message
      * @param ring for a strict quorum, the version of the newest ring whose owners the sender counts; otherwise 0
      * @param delta if not null, it stands for {@code state}, which is empty. An owner rebuilds the state from its own,
      *     or answers {@link ReplicaStatus#LACKS_BASE}
+     * @param replacedDigest 0, or the {@link StateDigest} of a state from which {@code state} differs only by one new
+     *     version, which has replaced all others. An owner that holds that state needs no merge
      */
     record ReplicaPut(
             long id,
@@ -331,8 +333,20 @@ public sealed interface Message
             @Nullable NodeId hintFor,
             PurgeFence fence,
             long ring,
-            @Nullable StateDelta delta)
+            @Nullable StateDelta delta,
+            long replacedDigest)
             implements KeyRequest {
+        public ReplicaPut(
+                long id,
+                Key key,
+                VersionSet state,
+                @Nullable NodeId hintFor,
+                PurgeFence fence,
+                long ring,
+                @Nullable StateDelta delta) {
+            this(id, key, state, hintFor, fence, ring, delta, /* replacedDigest= */ 0);
+        }
+
         public ReplicaPut(long id, Key key, VersionSet state, @Nullable NodeId hintFor, PurgeFence fence, long ring) {
             this(id, key, state, hintFor, fence, ring, null);
         }

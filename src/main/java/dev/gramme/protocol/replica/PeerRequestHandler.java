@@ -173,7 +173,9 @@ public final class PeerRequestHandler {
         if (!isAskedAsOwner) {
             replica.hints().recordFence(partition, message.key(), message.fence());
         }
-        WriteId writeId = replica.merge(partition, message.key(), state, message.delta(), hintFor, event);
+        WriteId writeId = replica.holdsReplaced(partition, message, event)
+                ? replica.replace(partition, message.key(), state, event)
+                : replica.merge(partition, message.key(), state, message.delta(), hintFor, event);
         // Without a write, the state is durable already.
         if (writeId == null) {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.OK));

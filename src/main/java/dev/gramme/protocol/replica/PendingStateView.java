@@ -149,6 +149,10 @@ public final class PendingStateView {
         return !hasJustWritten() && store.isInMemory(partition, key) && store.digest(partition, key) == digest;
     }
 
+    long digestOf(int partition, VersionSet state) {
+        return store.digestOf(partition, state);
+    }
+
     /** All hints for {@code key}, merged. */
     VersionSet hinted(int partition, Key key) {
         VersionSet state = hints.read(partition, key);

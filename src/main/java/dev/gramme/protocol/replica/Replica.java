@@ -28,6 +28,7 @@ import dev.gramme.protocol.deletion.BackgroundDelete;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.StateDelta;
 import java.util.ArrayList;
@@ -408,6 +409,21 @@ public final class Replica implements LocalReplica {
             return mergeOwned(partition, key, state, delta, pointer, event);
         }
         return hints.merge(partition, key, state, hintFor, clusterState, out);
+    }
+
+    /** Whether a merge as an owner would only yield the message's state, so that {@link #replace} is enough. */
+    boolean holdsReplaced(int partition, Message.ReplicaPut put, EventContext event) {
+        return put.replacedDigest() != 0
+                && put.hintFor() == null
+                && stateMerger.hasNothingToCheck(put.key(), put.state(), event)
+                && stateView.hasDigest(partition, put.key(), put.replacedDigest());
+    }
+
+    /** Stores the state as an owner, without decoding the one that it replaces. Most plain puts take this way. */
+    WriteId replace(int partition, Key key, VersionSet state, EventContext event) {
+        stateMerger.observe(state, event.now());
+        VersionSet kept = state.within(event.cluster().retryWindow());
+        return stateView.write(List.of(new Mutation.SetState(partition, key, kept)), event.out());
     }
 
     /**

@@ -34,6 +34,17 @@ final class StateMerger {
         }
     }
 
+    /**
+     * Whether {@link #absorb} would have nothing to report or to keep, if this node holds the very state that the only
+     * version of this one has replaced.
+     */
+    boolean hasNothingToCheck(Key key, VersionSet state, EventContext event) {
+        return state.siblings().size() == 1
+                && state.siblings().getFirst().dot().actor() != dots.actor()
+                && !state.replaced().isFarAhead(event.now().wallMillis())
+                && !RetiredBuckets.isRetired(key.bucket(), event.cluster());
+    }
+
     /** Returns the merged state, under the bucket's conflict policy. */
     VersionSet absorb(VersionSet owned, Key key, VersionSet state, EventContext event) {
         Effects out = event.out();

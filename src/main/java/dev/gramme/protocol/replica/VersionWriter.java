@@ -115,6 +115,7 @@ final class VersionWriter {
                     "the idempotency key was already used for a different write to " + key);
         }
         NewState made = retried(command, before, event);
+        long replacedDigest = 0;
         if (made == null) {
             Optional<Rejection> late = Optional.ofNullable(command.options().attempt())
                     .flatMap(attempt -> attempt.rejection(
@@ -133,6 +134,7 @@ final class VersionWriter {
                         Failure.TOO_MANY_SIBLINGS, rejection.get().reason());
             }
             made = create(command, content, bucket, before, replaces, target.isOwned(), event);
+            replacedDigest = replacedDigest(command, before, made, target, event);
         } else {
             out.count(MetricEvent.PUT_RETRY_COLLAPSED);
         }
@@ -142,7 +144,25 @@ final class VersionWriter {
         VersionSet visible = made.state().resolve(policy).unexpired(event.now().wallMillis());
         // Tombstones are no values, but a delete counts its own.
         int siblings = visible.values().size() + (content.tombstone() ? 1 : 0);
-        return written(made, siblings, target, policy, fence, event);
+        return written(made, replacedDigest, siblings, target, policy, fence, event);
+    }
+
+    /**
+     * Returns the digest of the earlier state if an owner that holds it may take the new one as it is; otherwise 0. A
+     * version that stays could be a stub there, with the same digest. And a client that has seen more than this node
+     * may reveal to that owner that it has lost versions.
+     */
+    private long replacedDigest(
+            PutCommand command, VersionSet before, NewState made, WriteTarget target, EventContext event) {
+        List<Version> siblings = made.state().siblings();
+        boolean replacesAll = siblings.size() == 1 && siblings.getFirst().dot().equals(made.dot());
+        return replacesAll
+                        && target.isOwned()
+                        && !before.isEmpty()
+                        && before.context().covers(command.seen())
+                        && event.cluster().view().version().hasRisen()
+                ? stateView.digestOf(target.partition(), before)
+                : 0;
     }
 
     /**
@@ -167,7 +187,7 @@ final class VersionWriter {
         }
         try {
             NewState changed = documents.change(commands, bucket, before, target.isOwned(), event);
-            return written(changed, /* siblings= */ 1, target, bucket.policy(), fence, event);
+            return written(changed, /* replacedDigest= */ 0, /* siblings= */ 1, target, bucket.policy(), fence, event);
         } catch (RefusedChangeException e) {
             return new WriteResult.Refused(e.failure(), String.valueOf(e.getMessage()));
         }
@@ -194,7 +214,7 @@ final class VersionWriter {
         CausalContext context = renewal.replicaState().context();
         NewState made = new NewState(
                 after, latest.dot(), latest.time(), context, latest.content().expiresMillis());
-        return written(made, siblings, target, policy, fence, event);
+        return written(made, /* replacedDigest= */ 0, siblings, target, policy, fence, event);
     }
 
     /**
@@ -226,6 +246,7 @@ final class VersionWriter {
 
     private WriteResult.Written written(
             NewState made,
+            long replacedDigest,
             int siblings,
             WriteTarget target,
             ConflictPolicy policy,
@@ -238,7 +259,16 @@ final class VersionWriter {
                 : null;
         WriteId writeId = store(target, state, delta, policy, event.out());
         return new WriteResult.Written(
-                writeId, state, delta, made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);
+                writeId,
+                state,
+                delta,
+                replacedDigest,
+                made.dot(),
+                made.time(),
+                made.context(),
+                siblings,
+                made.expiresMillis(),
+                fence);
     }
 
     /** The key after a put that is not written yet. The fields are those of {@link WriteResult.Written}. */

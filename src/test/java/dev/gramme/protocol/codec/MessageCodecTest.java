@@ -9,9 +9,12 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.PurgeFence;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.cluster.MemberDescriptor;
@@ -171,5 +174,12 @@ class MessageCodecTest {
     private static String complaint(Bytes bytes) {
         return String.valueOf(assertThrows(MalformedException.class, () -> MessageCodec.decode(bytes))
                 .getMessage());
+    }
+
+    @Test
+    void a_put_keeps_the_digest_of_the_state_that_it_replaces() {
+        Message put = new Message.ReplicaPut(1, Key.of("b", "k"), VersionSet.EMPTY, null, PurgeFence.NONE, 0, null, -5);
+
+        assertEquals(put, MessageCodec.decode(MessageCodec.encode(put)));
     }
 }

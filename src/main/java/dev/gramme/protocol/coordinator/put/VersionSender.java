@@ -39,6 +39,7 @@ final class VersionSender {
     private final Key key;
     private final VersionSet state;
     private final @Nullable StateDelta delta;
+    private final long replacedDigest;
     private final long strictRing;
     private final CoordinatorContext context;
     private final NodeId self;
@@ -54,6 +55,7 @@ final class VersionSender {
         // A replica must store the records of a batch together. It might be able to apply only some of their deltas, so
         // they are sent whole.
         this.delta = context.bundleSizes().mayBeInBatch(key) ? null : version.delta();
+        this.replacedDigest = version.replacedDigest();
         this.strictRing = strictRing;
         this.context = context;
         this.self = context.self();
@@ -158,7 +160,8 @@ final class VersionSender {
             message = attempt.isDelta
                     ? new Message.ReplicaPut(
                             attempt.id, key, VersionSet.EMPTY, /* hintFor= */ null, put.fence, strictRing, delta)
-                    : new Message.ReplicaPut(attempt.id, key, state, hintFor, put.fence, strictRing);
+                    : new Message.ReplicaPut(
+                            attempt.id, key, state, hintFor, put.fence, strictRing, /* delta= */ null, replacedDigest);
             lastMessage = message;
         }
         attempt.state = next;

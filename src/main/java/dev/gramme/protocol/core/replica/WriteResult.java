@@ -20,6 +20,7 @@ public sealed interface WriteResult {
      *
      * @param state what this node holds of the key now
      * @param delta from what it held before; null unless the key has a large document or large siblings
+     * @param replacedDigest as in a {@code ReplicaPut}
      * @param dot the unique id of the version
      * @param time its timestamp, by the hybrid logical clock
      * @param context what the client has seen now, for its next write
@@ -33,6 +34,7 @@ public sealed interface WriteResult {
             WriteId writeId,
             VersionSet state,
             @Nullable StateDelta delta,
+            long replacedDigest,
             Dot dot,
             long time,
             CausalContext context,
