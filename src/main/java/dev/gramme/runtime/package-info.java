@@ -15,8 +15,8 @@
  * messages go to the control loop.
  *
  * <p>A {@link SerialLoop} runs tasks in order, on the event loops that bring them or, if they may wait for the disk, on
- * a worker thread. It also ticks when its plane asks for that: every few milliseconds while a request waits for
- * answers, and twice a second on an idle node. Each loop has a limited queue. When the queue is full, the loop refuses
+ * a worker thread. It also ticks when its plane asks for that: every few milliseconds while background work is
+ * busy, and twice a second on an idle node. Each loop has a limited queue. When the queue is full, the loop refuses
  * clients' requests (503) and drops messages from other nodes, which the protocol tolerates. It never drops what the
  * node itself relies on, such as a new view or the notification that a write is durable. If a task throws an exception,
  * the loop ends and the node stops, because the loop's state may be inconsistent. States that are not in memory are
