@@ -455,6 +455,8 @@
                   <excludes>
                     <!-- The client compares and caches the private fields of an application's objects. -->
                     <exclude>dev/gramme/client/values/Fields.class</exclude>
+                    <!-- Runs only in GraalVM's builder, which has no public way to order the code. -->
+                    <exclude>dev/gramme/runtime/graal/NativeCodeLayout.class</exclude>
                   </excludes>
                 </configuration>
               </execution>
