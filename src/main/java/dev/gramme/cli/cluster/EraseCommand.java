@@ -35,7 +35,7 @@ public final class EraseCommand extends ClientCommand {
     @Override
     public Integer call() throws InterruptedException {
         ErasureStatus status = restClient.post(PATH, ErasureStatus.class);
-        Instant requested = Instant.parse(Objects.requireNonNull(status.requested()));
+        Instant requested = requestedIn(status);
         ProgressLine line = new ProgressLine();
         for (int blocked = 0; !isDone(status, requested) && blocked < MAX_BLOCKED_POLLS; ) {
             show(status, line);
@@ -44,9 +44,10 @@ public final class EraseCommand extends ClientCommand {
                             .anyMatch(hold -> hold.blocking() && !hold.remedy().isEmpty())
                     ? blocked + 1
                     : 0;
-            // The node has restarted and forgotten the request, or another node has answered.
+            // The node has restarted and forgotten the request, another node has answered, or the clocks went back.
             if (status.round() == null && !isDone(status, requested) && !isSince(status.requested(), requested)) {
                 status = restClient.post(PATH, ErasureStatus.class);
+                requested = isSince(status.requested(), requested) ? requested : requestedIn(status);
             }
         }
         line.clear();
@@ -55,6 +56,10 @@ public final class EraseCommand extends ClientCommand {
         return isDone && status.holds().stream().allMatch(hold -> hold.remedy().isEmpty())
                 ? ExitStatus.OK
                 : ExitStatus.PROBLEM_FOUND;
+    }
+
+    private static Instant requestedIn(ErasureStatus status) {
+        return Instant.parse(Objects.requireNonNull(status.requested()));
     }
 
     private static boolean isDone(ErasureStatus status, Instant requested) {

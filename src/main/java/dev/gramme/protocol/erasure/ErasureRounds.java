@@ -5,6 +5,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.Now;
+import dev.gramme.model.version.RetryWindow;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -84,6 +85,11 @@ public final class ErasureRounds {
         wantedMillis = Math.max(wantedMillis, wallMillis);
     }
 
+    /** The time of the last {@link #request}, or an earlier one if the clocks have been set back since; 0 if none. */
+    public long requestedMillis() {
+        return wantedMillis;
+    }
+
     /** Returns null outside a round. */
     public @Nullable ErasureTask task() {
         return round == null
@@ -121,6 +127,9 @@ public final class ErasureRounds {
 
     /** Looks at this node itself. Call it before each poll, and whenever time has passed. */
     public void observe(Situation situation) {
+        if (situation.now.isConfirmed()) {
+            forgetTimesAfter(situation.now.confirmedMillis() + RetryWindow.DEFAULT.skewMillis());
+        }
         ClusterView view = situation.view;
         List<Hold> found = new ArrayList<>();
         if (!view.version().hasRisen()) {
@@ -157,6 +166,19 @@ public final class ErasureRounds {
         boolean isComparing = round != null && round.step() == ErasureStep.COMPARE;
         catalogue.follow(
                 isComparing && view.topology().settled().members().containsKey(self) ? situation.buckets : null);
+    }
+
+    /**
+     * If the cluster's time has gone back, the times that were noted before are still to come. A watermark or a round
+     * from then would vouch for deletes that have yet to happen, and any such time would hold up the next round.
+     */
+    private void forgetTimesAfter(long latestMillis) {
+        watermark = watermark.notAfter(latestMillis);
+        wantedMillis = Math.min(wantedMillis, latestMillis);
+        lastBeganMillis = Math.min(lastBeganMillis, latestMillis);
+        if (round != null && round.beganMillis() > latestMillis) {
+            round = null;
+        }
     }
 
     private boolean hasChanged(ErasureReport.Round joined, Situation situation) {

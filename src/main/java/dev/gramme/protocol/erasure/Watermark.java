@@ -39,4 +39,13 @@ public record Watermark(long millis, long roundMillis, long startedMillis, boole
     Watermark at(long otherMillis, long otherRoundMillis) {
         return new Watermark(otherMillis, otherRoundMillis, startedMillis, /* isInherited= */ false);
     }
+
+    /** Returns the watermark without the results that are dated after this time. */
+    Watermark notAfter(long latestMillis) {
+        return new Watermark(
+                millis > latestMillis ? 0 : millis,
+                roundMillis > latestMillis ? 0 : roundMillis,
+                Math.min(startedMillis, latestMillis),
+                isInherited);
+    }
 }

@@ -211,9 +211,12 @@ public final class ErasureLoop implements AutoCloseable {
 
     /** Returns whether the poll has brought news for the other nodes. */
     private boolean tick() {
-        rounds.request(requestedMillis.get());
+        long requested = requestedMillis.get();
+        rounds.request(requested);
         work(rounds.task());
         rounds.observe(situation());
+        // If the clocks were set back, so was the request. With its old time, it would ask for one round after another.
+        requestedMillis.compareAndSet(requested, rounds.requestedMillis());
         publish();
         if (view.get().version().hasRisen() && isPollDue()) {
             poll();

@@ -92,6 +92,15 @@ class EraseCommandTest {
     }
 
     @Test
+    void erase_asks_again_if_the_clocks_were_set_back_and_accepts_the_round_of_that_request() throws IOException {
+        ErasureStatus setBack = ErasureStatuses.after(0);
+
+        Terminal.Run run = erase(ErasureStatuses.requested(), setBack, setBack, ErasureStatuses.caughtUp(QUARANTINE));
+
+        assertEquals(ExitStatus.OK, run.status());
+    }
+
+    @Test
     void status_shows_the_holds_that_need_an_operator_and_near_the_deadline_all() {
         assertThat(status(ErasureStatuses.after(1, QUARANTINE, TOMBSTONES)))
                 .contains(ERASED + NEEDS_OPERATOR)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.dataplane.MemoryDisk;
 import dev.gramme.protocol.dataplane.MiniCluster;
@@ -48,6 +49,9 @@ final class ErasingCluster {
 
     /** The bucket properties of the nodes that are ahead of the others. */
     final Map<NodeId, Catalogue> catalogues = new HashMap<>();
+
+    /** How far the time that the rounds see is ahead of that of the data planes. */
+    long aheadMillis;
 
     private final ErasureSchedule schedule;
 
@@ -132,10 +136,11 @@ final class ErasingCluster {
     }
 
     private ErasureRounds.Situation situation(NodeId node) {
+        Now now = planes.now(node);
         return new ErasureRounds.Situation(
                 planes.view(node),
                 catalogues.getOrDefault(node, planes.catalogue()),
-                planes.now(node),
+                new Now(now.nanos(), now.wallMillis() + aheadMillis, now.latestMillis() + aheadMillis, now.trust()),
                 true,
                 upheavals.getOrDefault(node, 0L),
                 withQuarantine.contains(node));
@@ -162,8 +167,9 @@ final class ErasingCluster {
 
     /** Returns when the round was requested. */
     long request() {
-        rounds.get(node(1)).request(planes.wallMillis());
-        return planes.wallMillis();
+        long millis = planes.wallMillis() + aheadMillis;
+        rounds.get(node(1)).request(millis);
+        return millis;
     }
 
     void erase() {

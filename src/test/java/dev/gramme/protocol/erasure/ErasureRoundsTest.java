@@ -12,6 +12,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ErasureRoundsTest {
     private static final Key KEY = Key.of("b", "ann");
+    private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
 
     private ErasingCluster cluster = new ErasingCluster(0);
 
@@ -142,6 +144,59 @@ class ErasureRoundsTest {
         assertThat(causes()).containsExactly(Hold.Cause.UNCONFIRMED_TIME);
         assertThat(cluster.rounds.values()).allMatch(rounds -> rounds.task() == null);
         assertEquals(0, watermark());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"request", "round that nobody has joined", "finished round"})
+    void after_the_clocks_are_set_back_a_value_is_erased_despite_an_earlier(String event) {
+        cluster.pass(100);
+        cluster.aheadMillis = YEAR_MILLIS;
+        switch (event) {
+            case "request" -> cluster.request();
+            case "finished round" -> cluster.erase();
+            default -> {
+                cluster.request();
+                cluster.turn(cluster.node(1));
+                assertThat(cluster.rounds.get(cluster.node(1)).task()).isNotNull();
+            }
+        }
+        cluster.aheadMillis = 0;
+        cluster.pass(100);
+        long deleted = deleteKey();
+        assertThat(watermark()).isLessThanOrEqualTo(deleted);
+
+        cluster.erase();
+
+        assertThat(cluster.files.values()).allMatch(Set::isEmpty);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void rounds_run_by_themselves_after_the_clocks_are_set_back(boolean hadRound) {
+        cluster = new ErasingCluster(/* afterMillis= */ 60_000);
+        cluster.aheadMillis = YEAR_MILLIS;
+        cluster.pass(100);
+        if (hadRound) {
+            cluster.erase();
+        }
+
+        cluster.aheadMillis = 0;
+        long corrected = cluster.planes.wallMillis();
+
+        cluster.runUntil(() -> watermark() >= corrected && watermark() <= cluster.planes.wallMillis());
+    }
+
+    @Test
+    void a_small_correction_of_the_clocks_keeps_the_watermark() {
+        cluster.aheadMillis = 4_000;
+        cluster.erase();
+        long before = watermark();
+        assertThat(before).isGreaterThan(cluster.planes.wallMillis() + 100);
+
+        cluster.aheadMillis = 0;
+        cluster.pass(100);
+
+        assertEquals(before, watermark());
     }
 
     @Test

@@ -31,8 +31,17 @@ public final class ErasureStatuses {
         return of(1, true, afterDays(1), holds);
     }
 
+    /** The round of {@link #requested} has finished. */
+    public static ErasureStatus caughtUp(Hold... holds) {
+        return of(new Watermark(WATERMARK, afterDays(1), 1, false), 1, true, afterDays(1), holds);
+    }
+
     static ErasureStatus of(double days, boolean isCurrent, long requestedMillis, Hold... holds) {
-        Watermark watermark = new Watermark(WATERMARK, WATERMARK, 1, false);
+        return of(new Watermark(WATERMARK, WATERMARK, 1, false), days, isCurrent, requestedMillis, holds);
+    }
+
+    private static ErasureStatus of(
+            Watermark watermark, double days, boolean isCurrent, long requestedMillis, Hold... holds) {
         return new ErasureText(
                         ErasureSchedule.of(
                                 Duration.ofDays(7).toMillis(),
