@@ -9,7 +9,6 @@ import dev.gramme.storage.file.NeededSegments;
 import dev.gramme.storage.file.ReadError;
 import dev.gramme.storage.file.StorageContext;
 import dev.gramme.storage.log.CommitLog;
-import dev.gramme.storage.log.LogEntry;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.MemtableFlusher;
@@ -271,13 +270,13 @@ final class Checkpoint {
         long keptBytes = context.settings().keptLogBytes() + 2 * waitingBytes;
         long firstKept = Math.min(nextSegment, CheckpointChoice.firstOfNewest(writer.written(), keptBytes));
         choice.needingOlder(partitions, firstKept)
-                .filter(partition -> flusher.repeat(partition, this::appendIfRoom, log::fsync))
+                .filter(partition -> flusher.repeat(partition, changes -> appendIfRoom(partition, changes), log::fsync))
                 .forEach(partition -> choice.written(partition, nextSegment));
     }
 
-    private boolean appendIfRoom(List<Mutation> mutations) {
+    private boolean appendIfRoom(int partition, List<Mutation> mutations) {
         boolean hasRoom = writer.isWritable() && log.takesLargeValues() && !log.isQueueFull();
-        return hasRoom && log.append(LogEntry.of(mutations), outcome -> {});
+        return hasRoom && log.appendAgain(partition, mutations);
     }
 
     /** Records that a fully written file needs no segment before {@code nextSegment}. Returns {@code flushed}. */

@@ -1,5 +1,6 @@
 package dev.gramme.storage.log;
 
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.background.ThreadShutdown;
 import dev.gramme.storage.log.LogQueue.Entry;
 import dev.gramme.storage.settings.Durability;
@@ -113,6 +114,11 @@ public final class CommitLog implements AutoCloseable {
                 }
                 queue.add(entry);
                 appendedEntries++;
+                // A copy behind the original could land in a later segment. Its replay would then repeat a drop that a
+                // checkpoint has carried out, and delete a file that was received since.
+                if (logEntry.hasParts()) {
+                    endApplying(logEntry);
+                }
                 return true;
             }
         }
@@ -127,11 +133,27 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Call this after the entry is queued, and before its loop applies the next one. */
+    /** Call this before the entry's loop applies the next one, unless the entry was queued. */
     @SuppressWarnings("ReferenceEquality") // Comparing the mutations would be slow, and gain nothing.
     public void endApplying(LogEntry logEntry) {
         synchronized (lock) {
             applying.removeIf(each -> each == logEntry);
+        }
+    }
+
+    /**
+     * Queues what a partition's memtable holds now. That may be half of an entry that is being applied, so the whole of
+     * that entry follows in the same atomic step. Returns false if the log is closed.
+     */
+    public boolean appendAgain(int partition, List<Mutation> mutations) {
+        List<Mutation> all = new ArrayList<>(mutations);
+        synchronized (lock) {
+            for (LogEntry each : applying) {
+                if (each.mutations().stream().anyMatch(mutation -> mutation.partition() == partition)) {
+                    all.addAll(each.whole().mutations());
+                }
+            }
+            return append(LogEntry.of(all), outcome -> {});
         }
     }
 

@@ -275,6 +275,45 @@ class CommitLogTest {
                 .containsExactly(1L, 2L);
     }
 
+    /** The checkpoint carries the drop out, and a received file then relies on a log without it. */
+    @Test
+    void an_entry_is_not_copied_into_a_later_segment_than_its_own() throws Exception {
+        LogEntry quarantine = LogEntry.of(
+                List.of(new Mutation.PromiseFence(1, PurgeFence.of(5)), new Mutation.QuarantinePartition(1)));
+        try (CommitLog log = open(settings)) {
+            log.start();
+            CompletableFuture<PersistCallback.Outcome> outcome = new CompletableFuture<>();
+            log.beginApplying(quarantine);
+            log.append(quarantine, outcome::complete);
+            Fixture.await(outcome);
+
+            log.roll();
+            assertThat(log.fsync()).isTrue();
+            log.endApplying(quarantine);
+        }
+
+        List<Mutation> found = new ArrayList<>();
+        recover(found);
+        assertThat(found).isEqualTo(quarantine.mutations());
+    }
+
+    @Test
+    void repeated_changes_end_with_the_whole_entry_that_their_partition_is_applying() throws IOException {
+        Mutation applied = set(1, state(2, "new"));
+        Mutation notYetApplied = set(9, state(2, "new"));
+        Mutation replaced = set(9, state(1, "old"));
+        try (CommitLog log = open(settings)) {
+            log.beginApplying(LogEntry.of(List.of(applied, notYetApplied)));
+            log.beginApplying(LogEntry.of(List.of(mutation(2, 10), mutation(10, 10))));
+            log.appendAgain(applied.partition(), List.of(applied, replaced));
+            log.start();
+        }
+
+        List<Mutation> found = new ArrayList<>();
+        recover(found);
+        assertThat(found).containsExactly(applied, replaced, applied, notYetApplied);
+    }
+
     private static CompletableFuture<PersistCallback.Outcome> append(CommitLog log, Mutation mutation) {
         CompletableFuture<PersistCallback.Outcome> outcome = new CompletableFuture<>();
         log.append(LogEntry.of(List.of(mutation)), outcome::complete);
