@@ -1,13 +1,14 @@
 package dev.gramme.sim.availability;
 
+import java.util.function.Predicate;
+import java.util.List;
+import java.util.ArrayList;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * Finds the nodes that a put has turned to after its first requests. The owners are normally asked together and share
@@ -20,18 +21,19 @@ final class LaterAttempts {
 
     private record Request(Put put, NodeId to) {}
 
+    /** @param ageNanos how long the put had run when it turned to the node */
+    private record Turn(NodeId coordinator, NodeId to, long ageNanos) {}
+
     private final Map<Put, Long> firstOfPutNanos = new HashMap<>();
     private final Map<Request, Message.ReplicaPut> requests = new HashMap<>();
-    private final Set<NodeId> nodes = new HashSet<>();
-    private final Map<NodeId, Long> longestWaitNanos = new HashMap<>();
+    private final List<Turn> turns = new ArrayList<>();
 
     void sent(NodeId from, NodeId to, Message.ReplicaPut message, long nowNanos) {
         Put put = new Put(from, message.id());
         long firstNanos = firstOfPutNanos.computeIfAbsent(
                 put, first -> beganNanos(from, to, message).orElse(nowNanos));
         if (requests.putIfAbsent(new Request(put, to), message) == null && nowNanos > firstNanos) {
-            nodes.add(to);
-            longestWaitNanos.merge(from, nowNanos - firstNanos, Math::max);
+            turns.add(new Turn(from, to, nowNanos - firstNanos));
         }
     }
 
@@ -52,12 +54,19 @@ final class LaterAttempts {
                 .min();
     }
 
-    /** Returns how long a put of this coordinator had run when it last turned to a further node; 0 if none did. */
-    long longestWaitNanos(NodeId coordinator) {
-        return longestWaitNanos.getOrDefault(coordinator, 0L);
+    /**
+     * Returns how long a put of this coordinator had run when it last turned to a further node; 0 if none did. If that
+     * node was silent too, the put could turn to the next only after one more timeout, which counts as well.
+     */
+    long longestWaitNanos(NodeId coordinator, Predicate<NodeId> isSilent, long timeoutNanos) {
+        return turns.stream()
+                .filter(turn -> turn.coordinator.equals(coordinator))
+                .mapToLong(turn -> turn.ageNanos + (isSilent.test(turn.to) ? timeoutNanos : 0))
+                .max()
+                .orElse(0);
     }
 
     boolean includes(NodeId node) {
-        return nodes.contains(node);
+        return turns.stream().anyMatch(turn -> turn.to.equals(node));
     }
 }

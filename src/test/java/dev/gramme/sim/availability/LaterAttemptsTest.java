@@ -1,5 +1,6 @@
 package dev.gramme.sim.availability;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -54,6 +55,15 @@ class LaterAttemptsTest {
         send(1, B, null, 0);
         send(2, B, A, VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(new Dot(7, 1), 1, Content.delete())), 400);
         assertFalse(later.includes(B));
+    }
+
+    @Test
+    void a_put_that_has_turned_to_a_silent_node_waits_one_timeout_more() {
+        send(1, A, null, 0);
+        send(1, B, A, 1_700);
+        assertEquals(2_150, later.longestWaitNanos(COORDINATOR, B::equals, 450));
+        assertEquals(1_700, later.longestWaitNanos(COORDINATOR, A::equals, 450));
+        assertEquals(0, later.longestWaitNanos(A, any -> true, 450));
     }
 
     private void send(long id, NodeId to, @Nullable NodeId hintFor, long nowNanos) {

@@ -269,18 +269,22 @@ public final class WatchedRequest {
                         !hindrances.forwardedTo().isEmpty(),
                         silentCoordinators,
                         needsLastResorts,
-                        waitUnderLoadMillis())
+                        waitUnderLoadMillis(worst, needsLastResorts))
                 : worst.getEndsWithin(timeout);
         return hasTime ? null : Excuse.DEADLINE_TOO_SHORT;
     }
 
-    /** Returns how late the put has turned to a further node, if its coordinator had a reason to wait longer. */
-    private long waitUnderLoadMillis() {
-        return members.stream()
-                .filter(node -> laterAttempts.longestWaitNanos(node) > 0 && hadSlowReplicas(node))
-                .mapToLong(node -> laterAttempts.longestWaitNanos(node) / Timeline.MILLI)
-                .max()
-                .orElse(0);
+    /** Returns how late the put could turn to its last node, if its coordinator had a reason to wait longer. */
+    private long waitUnderLoadMillis(WorstCase worst, boolean needsLastResorts) {
+        long timeoutNanos = worst.replicaTimeout() * Timeline.MILLI;
+        long longestNanos = 0;
+        for (NodeId node : members) {
+            long nanos = laterAttempts.longestWaitNanos(node, to -> isSilent(to, needsLastResorts), timeoutNanos);
+            if (nanos > longestNanos && hadSlowReplicas(node)) {
+                longestNanos = nanos;
+            }
+        }
+        return longestNanos / Timeline.MILLI;
     }
 
     /** A backlog at a hindered node is no reason to pass over the others. */

@@ -36,7 +36,7 @@ record WorstCase(long roundTrip, long far, long delay, int silentOwners, int sil
     /**
      * See {@code ForwardAttempt.timeoutMillis} and {@code VersionSender.startTimer}.
      *
-     * @param waitUnderLoad when a coordinator with {@link SlowReplicas} turned to its last node; else 0
+     * @param waitUnderLoad when a coordinator with {@link SlowReplicas} could turn to its last node; else 0
      */
     boolean putEndsWithin(
             long timeout, boolean isForwarded, int silentCoordinators, boolean needsLastResorts, long waitUnderLoad) {
@@ -48,12 +48,17 @@ record WorstCase(long roundTrip, long far, long delay, int silentOwners, int sil
         long coordination = roundTrip + delay;
         if (needsLastResorts) {
             int timeouts = Math.min(1, silentOwners) + silentOthers;
-            long idleWait = timeouts * (REPLICA_TIMEOUT + far + LATE_TIMER);
+            long idleWait = timeouts * replicaTimeout();
             long loadedWait = Math.min(waitUnderLoad, longestWaitUnderLoad(timeout, timeouts));
             coordination += refusing * roundTrip + Math.max(idleWait, loadedWait);
         }
         // The asked node may give up on a working coordinator after half of the time, and begin again itself.
         return left >= (isForwarded ? 2 * coordination : coordination + roundTrip) + LOCAL_WORK;
+    }
+
+    /** How long a put waits for a silent replica without load. */
+    long replicaTimeout() {
+        return REPLICA_TIMEOUT + far + LATE_TIMER;
     }
 
     /** Under load, each timeout takes at most three quarters of the remaining time. */
