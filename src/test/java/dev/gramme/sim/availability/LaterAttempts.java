@@ -1,14 +1,14 @@
 package dev.gramme.sim.availability;
 
-import java.util.function.Predicate;
-import java.util.List;
-import java.util.ArrayList;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * Finds the nodes that a put has turned to after its first requests. The owners are normally asked together and share

@@ -1,9 +1,13 @@
 package dev.gramme.sim.checks;
 
 import dev.gramme.http.Reply;
+import dev.gramme.model.request.ConditionLock;
+import dev.gramme.model.request.ConditionLock.Writer;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Version;
 import dev.gramme.sim.clients.rest.CompetingClients;
 import dev.gramme.sim.clients.rest.CompetingClients.Request;
 import dev.gramme.sim.clients.rest.CompetingClients.Success;
@@ -27,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * counts, however late its answer is. Once the cluster has converged, no key may be left locked.
  */
 public final class ConditionsExcludeEachOther {
+    /** A write ignores a deadline that is over 64 s ahead, but that may come within reach while the write waits. */
+    private static final long LONGEST_LOCK_MILLIS = 72_000;
+
     private final SimCluster cluster;
     private final List<String> found = new ArrayList<>();
 
@@ -100,14 +107,52 @@ public final class ConditionsExcludeEachOther {
     }
 
     private void checkWritable(Key key, CompetingClients clients) {
+        long beganNanos = cluster.timeline().nowNanos();
+        Reply refusal = refusalOfWrite(key, clients);
+        if (refusal != null && awaitLockThatClocksProlonged(key, clients, beganNanos)) {
+            cluster.history().tally().excused(getClass(), Excuse.MOST_CLOCKS_WRONG);
+            refusal = refusalOfWrite(key, clients);
+        }
+        if (refusal != null) {
+            found.add("without faults or rivals, a conditional write of " + key + " gets "
+                    + Bytes.of(refusal.body()).text());
+        }
+    }
+
+    private @Nullable Reply refusalOfWrite(Key key, CompetingClients clients) {
         List<@Nullable Reply> answers = new ArrayList<>();
         clients.replace(key, answers::add);
         for (int step = 0; step < 700 && answers.isEmpty(); step++) {
             cluster.timeline().runUntil(cluster.timeline().nowNanos() + 10 * Timeline.MILLI);
         }
-        if (!answers.isEmpty() && answers.getFirst() instanceof Reply reply && reply.status() != 204) {
-            found.add("without faults or rivals, a conditional write of " + key + " gets "
-                    + Bytes.of(reply.body()).text());
+        return !answers.isEmpty() && answers.getFirst() instanceof Reply reply && reply.status() != 204 ? reply : null;
+    }
+
+    /**
+     * A lock that was left behind lasts until its holder's deadline. If that was still ahead of the refused write only
+     * because the members' time has gone back, waits for it, and returns true.
+     */
+    private boolean awaitLockThatClocksProlonged(Key key, CompetingClients clients, long refusedNanos) {
+        Version stored = cluster.mergedState(key.conditionLock()).latestValue();
+        if (stored == null || !(ConditionLock.decode(stored.content().value()).holder() instanceof Writer holder)) {
+            return false;
         }
+        long nowMillis = cluster.serving().stream()
+                .mapToLong(process -> cluster.node(process.node()).now().wallMillis())
+                .min()
+                .orElseThrow();
+        long leftMillis = holder.deadlineMillis() + PutCommand.PROMPT_MILLIS - nowMillis;
+        long leftThenMillis = leftMillis + (cluster.timeline().nowNanos() - refusedNanos) / Timeline.MILLI;
+        long firstUsedNanos = clients.requests().stream()
+                .filter(request -> request.key().equals(key))
+                .mapToLong(Request::madeNanos)
+                .min()
+                .orElseThrow();
+        long jumpMillis = cluster.history().times().spreadMillis(firstUsedNanos, refusedNanos);
+        if (leftThenMillis < 0 || leftThenMillis > Math.min(jumpMillis, LONGEST_LOCK_MILLIS)) {
+            return false;
+        }
+        cluster.timeline().runUntil(cluster.timeline().nowNanos() + Math.max(0, leftMillis) * Timeline.MILLI);
+        return true;
     }
 }

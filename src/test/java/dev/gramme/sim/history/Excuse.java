@@ -41,7 +41,8 @@ public enum Excuse {
     ORDERED_BY_CLOCKS(Exemption.ORDER_BY_CLOCKS),
     /**
      * A majority of wrong clocks is believed. If they jump ahead by a day, a stream's events expire. Its reader then
-     * goes on at {@code now}, and only the events that it has skipped are excused.
+     * goes on at {@code now}, and only the events that it has skipped are excused. If they go back, a condition lock
+     * that was left behind lasts longer by that much, and the write must succeed after it.
      */
     MOST_CLOCKS_WRONG(Exemption.ORDER_BY_CLOCKS),
     /** A node that starts alone trusts its clock, and a plain value written just after a jump may expire late. */
