@@ -104,10 +104,8 @@ final class Document {
         Lifetime.Request request = entry.expiry();
         Stamp stamp = entry.stamp();
         // The scan has ended an item of a table while a client changed it. The change wins, in either order. But one
-        // that has seen nothing, as at a node that has purged the item, starts a new item.
-        if (lifetime.isForced()
-                && !entry.seen().isEmpty()
-                && !entry.seen().covers(lifetime.changed().dot())) {
+        // that has seen nothing, as at a node that has purged the item, starts a new item. Another scan is no change.
+        if (request.rule() != ExpiryRule.FORCE && isForcedUnseenBy(entry.seen())) {
             lifetime = lifetime.expiring(Lifetime.NEVER, stamp);
         }
         if (request.rule() == ExpiryRule.FORCE && !entry.seen().covers(context)) {
@@ -140,6 +138,22 @@ final class Document {
         } else if (!isOverruled && (decides || millis != lifetime.expiresMillis())) {
             lifetime = lifetime.expiring(millis, stamp);
         }
+    }
+
+    /** Whether a scan has ended the document, and the context has seen the document but not its end. */
+    boolean isForcedUnseenBy(CausalContext seen) {
+        return lifetime.isForced() && !seen.isEmpty() && forcings().stream().noneMatch(seen::covers);
+    }
+
+    /** Returns the change that has forced the expiry, and those by which other nodes did so at the same time. */
+    List<Dot> forcings() {
+        List<Dot> dots = new ArrayList<>(List.of(lifetime.changed().dot()));
+        for (Entry later : journal.latest(entry -> entry.stamp().compareTo(lifetime.changed()) > 0)) {
+            if (later.expiry().rule() == ExpiryRule.FORCE) {
+                dots.add(later.dot());
+            }
+        }
+        return dots;
     }
 
     void clear(Consumer<At<Part>> parts, Consumer<At<Run>> runs) {

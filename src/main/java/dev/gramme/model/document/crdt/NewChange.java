@@ -7,7 +7,6 @@ import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.document.Stamp;
 import dev.gramme.model.document.WritableDocument;
 import dev.gramme.model.version.CausalContext;
-import java.util.List;
 
 /**
  * A client's change at its coordinator, which works out once what it does, and adds it to the document.
@@ -32,10 +31,7 @@ record NewChange(
      * whichever of the two arrives first. A client without a context has read nothing, and counts as coming later.
      */
     private boolean overrulesForcedExpiry() {
-        return document.lifetime.isForced()
-                && !document.root.isEmpty()
-                && !read.isEmpty()
-                && !read.covers(document.lifetime.changed().dot());
+        return !document.root.isEmpty() && document.isForcedUnseenBy(read);
     }
 
     /** @throws RefusedChangeException if the document does not allow the change, or its client must read again */
@@ -65,10 +61,7 @@ record NewChange(
         if (change.isWhole()) {
             return document.closureOf(read);
         }
-        return overrulesForcedExpiry()
-                ? document.context.withoutDots(
-                        List.of(document.lifetime.changed().dot()))
-                : document.context;
+        return overrulesForcedExpiry() ? document.context.withoutDots(document.forcings()) : document.context;
     }
 
     private Edit edit(CausalContext seen) {

@@ -10,6 +10,7 @@ import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -296,6 +297,50 @@ class DocumentRulesTest {
         two.patch("{'increment':{'/n':1}}");
 
         assertBothShow("{'n':2}");
+    }
+
+    private void expireAtBoth() {
+        one.patch("{'set':{'/old':1}}");
+        sync();
+        for (Replica scanning : List.of(one, two)) {
+            scanning.change(
+                    Change.RENEWAL.asPatch(Bytes.EMPTY).withExpiry(Expiry.FORCED_MILLIS), scanning.context(), true);
+        }
+    }
+
+    @Test
+    void an_item_that_two_scans_have_expired_at_once_stays_away() {
+        expireAtBoth();
+
+        assertBothShow("");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void a_client_that_has_seen_either_of_two_forced_expiries_starts_a_new_item(boolean isFirst, boolean isMerged) {
+        expireAtBoth();
+        Replica asked = isFirst ? one : two;
+        ClientContext read = asked.context();
+        if (isMerged) {
+            sync();
+        }
+        asked.change(Change.patch(Replica.utf8("{'set':{'/new':2}}")).asPatch(Bytes.EMPTY), read, false);
+
+        assertBothShow("{'new':2}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_update_that_has_seen_neither_of_two_forced_expiries_keeps_the_whole_item(boolean isMerged) {
+        one.patch("{'set':{'/older':0}}");
+        ClientContext read = one.context();
+        expireAtBoth();
+        if (isMerged) {
+            sync();
+        }
+        two.change(Change.patch(Replica.utf8("{'set':{'/new':2}}")).asPatch(Bytes.EMPTY), read, false);
+
+        assertBothShow("{'new':2,'old':1,'older':0}");
     }
 
     @Test

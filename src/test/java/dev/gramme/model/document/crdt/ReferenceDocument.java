@@ -201,15 +201,23 @@ public final class ReferenceDocument {
         List<Part> parts = List.of();
         long deadline = NEVER;
         long clearedMillis = 0;
-        Change forcing = null;
+        Set<Change> forcings = new HashSet<>();
         Map<String, Change> acting = new HashMap<>();
         for (Change change :
                 changes.stream().sorted(Comparator.comparing(Change::stamp)).toList()) {
-            if (acting.putIfAbsent(change.request.key, change) != null && broken != Rule.ONLY_EARLIEST_ATTEMPT_ACTS) {
+            boolean isRepeated = acting.putIfAbsent(change.request.key, change) != null;
+            // Several nodes have forced the expiry at once. Seeing one of these changes is seeing all.
+            if (deadline == Expiry.FORCED_MILLIS && change.request.rule == ExpiryRule.FORCE) {
+                forcings.add(change);
+                continue;
+            }
+            if (isRepeated && broken != Rule.ONLY_EARLIEST_ATTEMPT_ACTS) {
                 continue;
             }
             // An expiry that the scan of a table has forced loses against a concurrent change of that item.
-            if (deadline == Expiry.FORCED_MILLIS && !change.seen.isEmpty() && !change.seen.contains(forcing)) {
+            if (deadline == Expiry.FORCED_MILLIS
+                    && !change.seen.isEmpty()
+                    && Collections.disjoint(change.seen, forcings)) {
                 deadline = NEVER;
             }
             if (change.request.rule == ExpiryRule.FORCE) {
@@ -217,7 +225,7 @@ public final class ReferenceDocument {
                         .anyMatch(one -> one.stamp.compareTo(change.stamp) < 0 && !change.seen.contains(one))) {
                     continue;
                 }
-                forcing = change;
+                forcings = new HashSet<>(Set.of(change));
             }
             if (deadline <= change.wallMillis && !parts.isEmpty() && broken != Rule.EXPIRED_DOCUMENT_IS_EMPTIED) {
                 parts = List.of();
