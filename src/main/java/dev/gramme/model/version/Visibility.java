@@ -12,7 +12,7 @@ public enum Visibility {
     VISIBLE,
     /** No sibling is a value: the key was deleted, or its value has expired. */
     HIDDEN,
-    /** Some siblings are values and some are not; or the answer depends on the time. */
+    /** Some siblings are values and some are not; or the answer depends on the time, or on a merge. */
     UNCERTAIN;
 
     /**
@@ -39,6 +39,12 @@ public enum Visibility {
             isAnyValue |= isValue;
             isAnyOther |= !isValue;
         }
-        return !isAnyValue ? HIDDEN : isAnyOther ? UNCERTAIN : VISIBLE;
+        return !isAnyValue && !mayOutlastSiblings(state) ? HIDDEN : isAnyOther ? UNCERTAIN : VISIBLE;
+    }
+
+    /** A version of a document has expired, but a concurrent one may hold a renewal, even if it is a tombstone. */
+    private static boolean mayOutlastSiblings(VersionSet state) {
+        return state.siblings().size() > 1
+                && state.values().stream().anyMatch(value -> value.content().isOfDocument());
     }
 }

@@ -12,6 +12,7 @@ import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -341,6 +342,22 @@ class DocumentRulesTest {
         two.change(Change.patch(Replica.utf8("{'set':{'/new':2}}")).asPatch(Bytes.EMPTY), read, false);
 
         assertBothShow("{'new':2,'old':1,'older':0}");
+    }
+
+    @Test
+    void listings_find_a_document_that_outlasts_each_of_its_versions() {
+        Action.Patch save = Change.put(Replica.utf8("{'a':1}")).asPatch(Bytes.EMPTY);
+        one.change(save.withExpiry(clock.wallMillis + 10), ClientContext.NONE, true);
+        sync();
+        ClientContext read = two.context();
+        two.change(Change.RENEWAL.asPatch(Bytes.EMPTY).withExpiry(clock.wallMillis + 100), ClientContext.NONE, true);
+        one.patch("{'set':{'/b':2}}");
+        two.delete(read);
+        clock.wallMillis += 20;
+
+        assertBothShow("{'b':2}");
+        assertThat(one.state.unexpired(clock.wallMillis).values()).isEmpty();
+        assertThat(Visibility.of(one.state, clock.wallMillis)).isEqualTo(Visibility.UNCERTAIN);
     }
 
     @Test
