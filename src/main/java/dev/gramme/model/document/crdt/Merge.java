@@ -3,6 +3,7 @@ package dev.gramme.model.document.crdt;
 import dev.gramme.model.document.Stamp;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.RetryWindow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -154,11 +155,20 @@ final class Merge {
             // After a day, a client may use an idempotency key for another change.
             if (byKey.get(known.keyHash()) instanceof List<Stamp> attempts
                     && attempts.stream().noneMatch(attempt -> attempt.dot().equals(known.dot()))
-                    && known.isWithinDayOf(attempts.getFirst())) {
+                    && (known.isWithinDayOf(attempts.getFirst()) || wasMadeWithinDay(known, target, arriving))) {
                 attempts.add(known.stamp());
             }
         }
         byKey.values().stream().filter(attempts -> attempts.size() > 1).forEach(target.attempts::link);
+    }
+
+    /** The stamps of two attempts are days apart, but that may only be because one follows a change from the future. */
+    private static boolean wasMadeWithinDay(Receipt known, Document target, List<Entry> arriving) {
+        return target.journal.latest(any -> true).stream()
+                .filter(own -> own.dot().equals(known.dot()))
+                .anyMatch(own -> arriving.stream()
+                        .anyMatch(other -> other.receipt().keyHash() == known.keyHash()
+                                && Math.abs(own.madeMillis() - other.madeMillis()) <= RetryWindow.DAY_MILLIS));
     }
 
     private static void replay(Document target, List<Entry> some, List<Entry> more, CausalContext all) {

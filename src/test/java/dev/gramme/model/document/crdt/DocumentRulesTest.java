@@ -360,6 +360,33 @@ class DocumentRulesTest {
         assertThat(Visibility.of(one.state, clock.wallMillis)).isEqualTo(Visibility.UNCERTAIN);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void a_retry_at_a_node_that_is_cut_off_acts_once_although_a_wrong_clock_has_dated_the_document_ahead(
+            boolean isAtFirst, boolean hasConfirmedTime) {
+        (isAtFirst ? two : one).hasConfirmedTime = hasConfirmedTime;
+        Replica ahead = isAtFirst ? one : two;
+        clock.wallMillis += 2 * RetryWindow.DAY_MILLIS;
+        ahead.patch("{'set':{'/a':1}}");
+        clock.wallMillis -= 2 * RetryWindow.DAY_MILLIS;
+        one.patch("{'increment':{'/n':1}}", "retried");
+        two.patch("{'increment':{'/n':1}}", "retried");
+
+        assertBothShow("{'a':1,'n':1}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_idempotency_key_stands_for_another_change_after_a_day(boolean hasConfirmedTime) {
+        one.hasConfirmedTime = hasConfirmedTime;
+        two.hasConfirmedTime = hasConfirmedTime;
+        one.patch("{'increment':{'/n':1}}", "daily");
+        clock.wallMillis += RetryWindow.DAY_MILLIS;
+        two.patch("{'increment':{'/n':1}}", "daily");
+
+        assertBothShow("{'n':2}");
+    }
+
     @Test
     void a_late_change_does_not_shorten_the_expiry_that_a_forgotten_renewal_has_promised() {
         two.window = Replica.remembering(1);

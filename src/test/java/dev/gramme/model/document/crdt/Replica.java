@@ -13,6 +13,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Now;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.Version;
@@ -32,6 +33,7 @@ final class Replica {
 
     VersionSet state = VersionSet.EMPTY;
     RetryWindow window = RetryWindow.DEFAULT;
+    boolean hasConfirmedTime = true;
 
     /** Whether it acts like a member of 0.9, which also takes a PUT whose read it lacks. */
     boolean isOfPreviousRelease;
@@ -114,8 +116,9 @@ final class Replica {
         CausalContext answered = before.writerContext(seen, dot);
         List<WritableDocument.Asked> asked =
                 List.of(new WritableDocument.Asked(dot, action, read.unexpired(), hasTtl, false));
+        long confirmedMillis = hasConfirmedTime ? clock.wallMillis : Now.UNCONFIRMED_MILLIS;
         Content content =
-                before.with(asked, seen, time, window, clock.wallMillis).content();
+                before.with(asked, seen, time, window, confirmedMillis).content();
         state = state.put(replaced, new Version(dot, time, content));
         lastStamp = new Stamp(dot, time);
         answeredContext = answered;
