@@ -1,9 +1,13 @@
 package dev.gramme.sim.availability;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.availability.PlainRequest.Need;
@@ -56,6 +60,7 @@ public final class WatchedRequest {
     private long hopMillis;
     private boolean hasDamagedOwner;
     private boolean wasCalledInvalid;
+    private boolean hasAlteredAttempt;
 
     public WatchedRequest(
             SimCluster cluster,
@@ -101,6 +106,10 @@ public final class WatchedRequest {
         for (NodeId owner : owners()) {
             hasDamagedOwner |= hindrances.of(owner).contains(Excuse.DISK_REFUSES)
                     || cluster.node(owner).disk().incompletePartitions().isDamaged(request.partition());
+        }
+        if (request.command() instanceof PutCommand put && put.action() instanceof Action.Put(Content content)) {
+            VersionSet held = cluster.node(asked.node()).disk().visible().state(request.key());
+            hasAlteredAttempt |= cluster.history().ledger().mistakesRetry(held, content);
         }
     }
 
@@ -257,9 +266,12 @@ public final class WatchedRequest {
         boolean isUnknown = outcome instanceof PutOutcome.Indeterminate
                 && !hindrances.forwardedTo().isEmpty();
         int silentOwners = count(owners(), node -> isSilent(node, needsLastResorts));
-        if (isUnknown && request.mayBeInvalid() && mayTakeOver() && silentOwners + worst.refusing() > 0) {
+        if (isUnknown
+                && (request.mayBeInvalid() || hasAlteredAttempt)
+                && mayTakeOver()
+                && silentOwners + worst.refusing() > 0) {
             // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".
-            return Excuse.WRITE_REFUSED;
+            return request.mayBeInvalid() ? Excuse.WRITE_REFUSED : Excuse.ALTERED_IN_MEMORY;
         }
         int timeout = request.options().timeoutMillis();
         int silentCoordinators = count(hindrances.forwardedTo(), node -> isSilent(node, needsLastResorts));

@@ -7,6 +7,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -16,6 +17,11 @@ import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.cluster.Tampering;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.network.NetworkPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +52,40 @@ class BitFlipsTest {
         answer.accept(REFUSED);
 
         assertThat(checker.findings()).hasSize(1);
+    }
+
+    @Test
+    void an_altered_value_excuses_the_unknown_outcome_of_its_own_retry_only() {
+        cluster.nodes().forEach(SimNode::start);
+        pass(5);
+        List<NodeId> owners = cluster.rings().settled().owners(cluster.partitionOf(KEY));
+        SimNode asked = cluster.node(owners.getFirst());
+        NodeId silent = owners.getLast();
+        PutCommand put = putVia(silent, "w1");
+        asked.process().put(put, outcome -> {});
+        pass(1);
+        BitFlips.flipMemoryBits(asked, new Randomness(1));
+        cluster.network().split(new NetworkPartition(new TreeSet<>(Set.of(silent)), /* oneWay= */ false));
+        cluster.disturbed();
+        ReachableQuorumsSucceed checker = cluster.reachableQuorums();
+        checker.begin();
+
+        List<PutOutcome> outcomes = new ArrayList<>();
+        Consumer<PutOutcome> answerOfOther = checker.watch(asked.process(), putVia(silent, "w2"), outcome -> {});
+        asked.process().put(put, outcome -> {
+            outcomes.add(outcome);
+            assertThat(checker.findings()).as("the retry").isEmpty();
+            answerOfOther.accept(outcome);
+        });
+        pass(6);
+
+        assertThat(outcomes).singleElement().isInstanceOf(PutOutcome.Indeterminate.class);
+        assertThat(checker.findings()).as("another write to the key").hasSize(1);
+    }
+
+    private static PutCommand putVia(NodeId preferred, String idempotencyKey) {
+        Content value = Content.value(Bytes.utf8("v"), "").withIdempotencyKey(Bytes.utf8(idempotencyKey));
+        return new PutCommand(KEY, CausalContext.EMPTY, 0, value, RequestOptions.DEFAULT.withPreferred(preferred));
     }
 
     private void pass(int seconds) {

@@ -147,6 +147,13 @@ public final class VersionLedger {
         return altered.contains(dot);
     }
 
+    /** Whether a node with this state takes a retry for another write, because memory has altered its first attempt. */
+    public boolean mistakesRetry(VersionSet held, Content retry) {
+        return held.find(retry.idempotencyKey()) instanceof Version first
+                && isAltered(first.dot())
+                && held.isKeyReused(retry);
+    }
+
     /** Returns why a retry of this write may look like another write; else null. */
     public @Nullable Excuse excuseForAltered(Write write) {
         return ofWrite(write.number()).stream()
