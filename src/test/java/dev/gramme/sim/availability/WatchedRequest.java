@@ -1,6 +1,7 @@
 package dev.gramme.sim.availability;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -16,6 +17,7 @@ import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.Fault;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Excuse;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.network.SimNetwork;
@@ -60,7 +62,9 @@ public final class WatchedRequest {
     private long hopMillis;
     private boolean hasDamagedOwner;
     private boolean wasCalledInvalid;
-    private boolean hasAlteredAttempt;
+
+    /** Why the asked node's own replica makes it refuse the put; null if it does not. */
+    private @Nullable Excuse ownRefusal;
 
     public WatchedRequest(
             SimCluster cluster,
@@ -107,10 +111,22 @@ public final class WatchedRequest {
             hasDamagedOwner |= hindrances.of(owner).contains(Excuse.DISK_REFUSES)
                     || cluster.node(owner).disk().incompletePartitions().isDamaged(request.partition());
         }
-        if (request.command() instanceof PutCommand put && put.action() instanceof Action.Put(Content content)) {
-            VersionSet held = cluster.node(asked.node()).disk().visible().state(request.key());
-            hasAlteredAttempt |= cluster.history().ledger().mistakesRetry(held, content);
+        if (ownRefusal == null && request.command() instanceof PutCommand put) {
+            ownRefusal = refusalByReplica(put);
         }
+    }
+
+    private @Nullable Excuse refusalByReplica(PutCommand put) {
+        VersionSet held = cluster.node(asked.node()).disk().visible().state(put.key());
+        if (put.action() instanceof Action.Put(Content content)
+                && cluster.history().ledger().mistakesRetry(held, content)) {
+            return Excuse.ALTERED_IN_MEMORY;
+        }
+        // A PUT or DELETE of a document needs all that its client has read.
+        boolean mustReadAgain = Bucket.hasDocuments(put.key())
+                && Change.isWhole(put.action())
+                && !held.context().covers(put.seen());
+        return mustReadAgain ? Excuse.WRITE_REFUSED : null;
     }
 
     /** Two requests fill a tiny queue. */
@@ -266,15 +282,16 @@ public final class WatchedRequest {
         boolean isUnknown = outcome instanceof PutOutcome.Indeterminate
                 && !hindrances.forwardedTo().isEmpty();
         int silentOwners = count(owners(), node -> isSilent(node, needsLastResorts));
-        if (isUnknown
-                && (request.mayBeInvalid() || hasAlteredAttempt)
-                && mayTakeOver()
-                && silentOwners + worst.refusing() > 0) {
+        if (isUnknown && request.mayBeInvalid() && mayTakeOver() && silentOwners + worst.refusing() > 0) {
             // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".
-            return request.mayBeInvalid() ? Excuse.WRITE_REFUSED : Excuse.ALTERED_IN_MEMORY;
+            return Excuse.WRITE_REFUSED;
+        }
+        int silentCoordinators = count(hindrances.forwardedTo(), node -> isSilent(node, needsLastResorts));
+        if (isUnknown && ownRefusal != null && mayTakeOver() && silentCoordinators > 0) {
+            // The same holds if a fallback is silent, to which an owner that has just started leaves its puts.
+            return ownRefusal;
         }
         int timeout = request.options().timeoutMillis();
-        int silentCoordinators = count(hindrances.forwardedTo(), node -> isSilent(node, needsLastResorts));
         boolean hasTime = request.isPut()
                 ? worst.putEndsWithin(
                         timeout,
