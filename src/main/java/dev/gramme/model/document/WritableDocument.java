@@ -20,10 +20,17 @@ public interface WritableDocument {
      * @param unexpired see {@link dev.gramme.model.request.ClientContext#unexpired}
      * @param hasTtl whether the request itself names a time to live
      * @param isItem whether the document is an item of a DynamoDB table
+     * @param leadMillis how far the time of the change is ahead of this node's clock
      */
-    record Asked(Dot dot, Action action, @Nullable CausalContext unexpired, boolean hasTtl, boolean isItem) {
+    record Asked(
+            Dot dot,
+            Action action,
+            @Nullable CausalContext unexpired,
+            boolean hasTtl,
+            boolean isItem,
+            long leadMillis) {
         public Asked(Dot dot, Action action) {
-            this(dot, action, null, false, false);
+            this(dot, action, null, false, false, 0);
         }
     }
 

@@ -18,6 +18,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
@@ -105,11 +106,11 @@ final class DocumentWriter {
         CausalContext seen = seenBy(commands, document);
         document.checkReach(fresh.getFirst().action(), seen);
         long expiredMillis = expiredUpTo(before, document, fresh.getFirst(), event.now());
-        List<WritableDocument.Asked> minted = mint(fresh, before, owned, event);
-        Dot dot = minted.getLast().dot();
         long time = fresh.stream()
                 .mapToLong(command -> minter.time(command, before, event))
                 .reduce(document.earliestNextTime(), Math::max);
+        List<WritableDocument.Asked> minted = mint(fresh, before, owned, time, event);
+        Dot dot = minted.getLast().dot();
         CausalContext replaced = document.replacedBy(fresh.getFirst().action(), seen, expiredMillis);
         VersionSet remembering =
                 rememberingResent(before, commands, document, event).rememberingResent(document.mergedDuplicates());
@@ -183,7 +184,8 @@ final class DocumentWriter {
 
     /** Gives each change a dot of its own, all of one actor: the context of the state covers them with the last one. */
     private List<WritableDocument.Asked> mint(
-            List<PutCommand> commands, VersionSet before, boolean owned, EventContext event) {
+            List<PutCommand> commands, VersionSet before, boolean owned, long time, EventContext event) {
+        long leadMillis = HybridLogicalClock.millis(time) - event.now().wallMillis();
         List<WritableDocument.Asked> minted;
         do {
             minted = commands.stream()
@@ -192,7 +194,8 @@ final class DocumentWriter {
                             command.action(),
                             command.unexpired(),
                             command.options().ttlSeconds() != TimeToLive.BUCKET_DEFAULT,
-                            TableBuckets.isReserved(command.key().bucket())))
+                            TableBuckets.isReserved(command.key().bucket()),
+                            leadMillis))
                     .toList();
             // Another loop of this node may have renewed the actor between two dots. Then mint them all again.
         } while (minted.getFirst().dot().actor() != minted.getLast().dot().actor());

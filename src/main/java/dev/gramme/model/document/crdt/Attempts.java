@@ -42,7 +42,7 @@ final class Attempts {
             if (receipt.keyHash() != 0
                     && byKey.put(receipt.keyHash(), receipt) instanceof Receipt other
                     && other.digest() == receipt.digest()
-                    && receipt.isWithinDayOf(other.stamp())) {
+                    && receipt.isWithinDayOf(other)) {
                 link(List.of(receipt.stamp(), other.stamp()));
             }
         }

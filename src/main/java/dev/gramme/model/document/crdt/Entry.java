@@ -3,8 +3,6 @@ package dev.gramme.model.document.crdt;
 import dev.gramme.model.document.Stamp;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
-import dev.gramme.model.version.HybridLogicalClock;
-import dev.gramme.model.version.Now;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,16 +29,6 @@ record Entry(Receipt receipt, CausalContext seen, Lifetime.Request expiry, Edit 
 
     Dot dot() {
         return receipt.dot();
-    }
-
-    /**
-     * Returns when the change was made. Its stamp may be much later, because that follows all earlier ones, which a
-     * wrong clock may have dated. But a coordinator without a confirmed time leaves nothing better.
-     */
-    long madeMillis() {
-        return expiry.wallMillis() == Now.UNCONFIRMED_MILLIS
-                ? HybridLogicalClock.millis(stamp().time())
-                : expiry.wallMillis();
     }
 
     Entry with(List<At<Part>> writes, Undo other) {

@@ -3,7 +3,6 @@ package dev.gramme.model.document.crdt;
 import dev.gramme.model.document.Stamp;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
-import dev.gramme.model.version.RetryWindow;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -146,29 +145,22 @@ final class Merge {
 
     /** Finds the other attempts of changes that are about to be applied. */
     private static void linkAttempts(Document target, List<Entry> arriving, List<Receipt> resent) {
-        Map<Long, List<Stamp>> byKey = new HashMap<>();
+        Map<Long, List<Receipt>> byKey = new HashMap<>();
         arriving.forEach(entry -> byKey.computeIfAbsent(entry.receipt().keyHash(), key -> new ArrayList<>(1))
-                .add(entry.stamp()));
+                .add(entry.receipt()));
         byKey.remove(0L);
         for (Receipt known : Stream.concat(target.journal.find(byKey::containsKey).stream(), resent.stream())
                 .toList()) {
-            // After a day, a client may use an idempotency key for another change.
-            if (byKey.get(known.keyHash()) instanceof List<Stamp> attempts
+            if (byKey.get(known.keyHash()) instanceof List<Receipt> attempts
                     && attempts.stream().noneMatch(attempt -> attempt.dot().equals(known.dot()))
-                    && (known.isWithinDayOf(attempts.getFirst()) || wasMadeWithinDay(known, target, arriving))) {
-                attempts.add(known.stamp());
+                    && known.isWithinDayOf(attempts.getFirst())) {
+                attempts.add(known);
             }
         }
-        byKey.values().stream().filter(attempts -> attempts.size() > 1).forEach(target.attempts::link);
-    }
-
-    /** The stamps of two attempts are days apart, but that may only be because one follows a change from the future. */
-    private static boolean wasMadeWithinDay(Receipt known, Document target, List<Entry> arriving) {
-        return target.journal.latest(any -> true).stream()
-                .filter(own -> own.dot().equals(known.dot()))
-                .anyMatch(own -> arriving.stream()
-                        .anyMatch(other -> other.receipt().keyHash() == known.keyHash()
-                                && Math.abs(own.madeMillis() - other.madeMillis()) <= RetryWindow.DAY_MILLIS));
+        byKey.values().stream()
+                .filter(attempts -> attempts.size() > 1)
+                .forEach(attempts -> target.attempts.link(
+                        attempts.stream().map(Receipt::stamp).toList()));
     }
 
     private static void replay(Document target, List<Entry> some, List<Entry> more, CausalContext all) {

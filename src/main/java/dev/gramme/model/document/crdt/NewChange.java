@@ -7,6 +7,7 @@ import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.document.Stamp;
 import dev.gramme.model.document.WritableDocument;
 import dev.gramme.model.version.CausalContext;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A client's change at its coordinator, which works out once what it does, and adds it to the document.
@@ -45,8 +46,11 @@ record NewChange(
         long answeredMillis = startsDocument() ? askedMillis : lifetime.after(rule, askedMillis);
         CausalContext seen = seen();
         Edit edit = edit(seen);
-        Receipt receipt =
-                new Receipt(WritableDocument.keyHash(asked.action()), WritableDocument.digest(asked.action()), stamp);
+        Receipt receipt = new Receipt(
+                WritableDocument.keyHash(asked.action()),
+                WritableDocument.digest(asked.action()),
+                stamp,
+                TimeUnit.MILLISECONDS.toMinutes(asked.leadMillis()));
         if (document.context.contiguousCounterOf(stamp.dot().actor()) == 0) {
             document.origins.add(stamp.dot());
         }

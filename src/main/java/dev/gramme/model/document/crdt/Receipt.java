@@ -5,20 +5,34 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.RetryWindow;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Identifies one attempt of a change, and recognises its retries.
  *
  * @param keyHash of the idempotency key; 0 if the change has none
  * @param digest a checksum, which tells a retry from another change with the same key
+ * @param leadMinutes how far the stamp is ahead of the coordinator's clock. That can be days, because a stamp follows
+ *     all earlier ones of its document, which a wrong clock may have dated
  */
-record Receipt(long keyHash, short digest, Stamp stamp) {
+record Receipt(long keyHash, short digest, Stamp stamp, long leadMinutes) {
+    Receipt(long keyHash, short digest, Stamp stamp) {
+        this(keyHash, digest, stamp, /* leadMinutes= */ 0);
+    }
+
     static Receipt of(ReplacedWrite write) {
         return new Receipt(write.keyHash(), (short) write.valueDigest(), new Stamp(write.dot(), write.time()));
     }
 
-    boolean isWithinDayOf(Stamp other) {
-        return HybridLogicalClock.millis(Math.abs(stamp.time() - other.time())) <= RetryWindow.DAY_MILLIS;
+    /**
+     * After a day, a client may use an idempotency key for another change. A wrong clock can put either the stamps or
+     * the coordinators' times of two attempts that far apart, so both must say that a day has passed.
+     */
+    boolean isWithinDayOf(Receipt other) {
+        long stampsApartMillis =
+                HybridLogicalClock.millis(stamp.time()) - HybridLogicalClock.millis(other.stamp.time());
+        long clocksApartMillis = stampsApartMillis - TimeUnit.MINUTES.toMillis(leadMinutes - other.leadMinutes);
+        return Math.min(Math.abs(stampsApartMillis), Math.abs(clocksApartMillis)) <= RetryWindow.DAY_MILLIS;
     }
 
     Dot dot() {

@@ -5,6 +5,7 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -36,6 +37,23 @@ final class StoredJournal {
 
         int offset() {
             return end - size();
+        }
+    }
+
+    /** A change's part of the stamps. Few changes have a lead, so the lowest bit of the time says whether one follows. */
+    private record Dating(Dot dot, long sincePrevious, long leadMinutes) {
+        static Dating read(PieceReader pieces) {
+            Dot dot = pieces.dot();
+            long flagged = pieces.signed();
+            return new Dating(dot, flagged >> 1, (flagged & 1) == 0 ? 0 : pieces.signed());
+        }
+
+        void write(PieceWriter pieces) {
+            pieces.dot(dot);
+            pieces.signed(sincePrevious << 1 | (leadMinutes == 0 ? 0 : 1));
+            if (leadMinutes != 0) {
+                pieces.signed(leadMinutes);
+            }
         }
     }
 
@@ -97,14 +115,16 @@ final class StoredJournal {
     }
 
     Receipt nextReceipt() {
-        PieceReader pieces = new PieceReader(stamps.in, actors, ORIGIN);
-        Receipt receipt = readReceipt(keys.in, new Stamp(pieces.dot(), time));
-        time -= pieces.signed();
+        Dating dating = Dating.read(new PieceReader(stamps.in, actors, ORIGIN));
+        Receipt receipt = readReceipt(keys.in, dating, time);
+        time -= dating.sincePrevious;
         return receipt;
     }
 
-    private static Receipt readReceipt(ByteReader in, Stamp stamp) {
-        return new Receipt(in.int64("the hash of a key"), (short) (in.u8("a digest") << 8 | in.u8("a digest")), stamp);
+    private static Receipt readReceipt(ByteReader in, Dating dating, long time) {
+        long keyHash = in.int64("the hash of a key");
+        short digest = (short) (in.u8("a digest") << 8 | in.u8("a digest"));
+        return new Receipt(keyHash, digest, new Stamp(dating.dot, time), dating.leadMinutes);
     }
 
     /** Returns the receipts with matching keys. The stamps are decoded only as far as the last of them. */
@@ -112,16 +132,17 @@ final class StoredJournal {
         List<Receipt> found = new ArrayList<>(0);
         PieceReader pieces =
                 new PieceReader(new ByteReader(stamps.array, stamps.offset(), stamps.size()), actors, ORIGIN);
-        Stamp stamp = ORIGIN;
         long next = time;
         for (int i = 0, decoded = 0, size = size(); i < size; i++) {
             int offset = keys.offset() + i * KEY_BYTES;
             if (keyHash.test(ByteReader.int64At(keys.array, offset))) {
-                for (; decoded <= i; decoded++) {
-                    stamp = new Stamp(pieces.dot(), next);
-                    next -= pieces.signed();
+                for (; decoded < i; decoded++) {
+                    next -= Dating.read(pieces).sincePrevious;
                 }
-                found.add(readReceipt(new ByteReader(keys.array, offset, KEY_BYTES), stamp));
+                Dating dating = Dating.read(pieces);
+                found.add(readReceipt(new ByteReader(keys.array, offset, KEY_BYTES), dating, next));
+                next -= dating.sincePrevious;
+                decoded++;
             }
         }
         return found;
@@ -154,11 +175,10 @@ final class StoredJournal {
             for (int i = 0; i < receipts.size(); i++) {
                 Receipt receipt = receipts.get(i);
                 newKeys.int64(receipt.keyHash()).u8(receipt.digest() >> 8).u8(receipt.digest());
-                pieces.dot(receipt.dot());
                 long previous = i + 1 < receipts.size()
                         ? receipts.get(i + 1).stamp().time()
                         : size() > 0 ? time : receipt.stamp().time();
-                pieces.signed(receipt.stamp().time() - previous);
+                new Dating(receipt.dot(), receipt.stamp().time() - previous, receipt.leadMinutes()).write(pieces);
             }
             latestTime = receipts.isEmpty() ? time : receipts.getFirst().stamp().time();
         }

@@ -111,7 +111,7 @@ final class TestReplica {
         Dot dot = new Dot(actor, counter);
         long now = HybridLogicalClock.firstOf(time.wallMillis);
         Content content = before.with(
-                        List.of(new WritableDocument.Asked(dot, asked, client.unexpired(), false, false)),
+                        List.of(new WritableDocument.Asked(dot, asked, client.unexpired(), false, false, 0)),
                         seen,
                         now,
                         window,

@@ -364,7 +364,8 @@ class DocumentRulesTest {
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
     void a_retry_at_a_node_that_is_cut_off_acts_once_although_a_wrong_clock_has_dated_the_document_ahead(
             boolean isAtFirst, boolean hasConfirmedTime) {
-        (isAtFirst ? two : one).hasConfirmedTime = hasConfirmedTime;
+        one.hasConfirmedTime = hasConfirmedTime;
+        two.hasConfirmedTime = hasConfirmedTime;
         Replica ahead = isAtFirst ? one : two;
         clock.wallMillis += 2 * RetryWindow.DAY_MILLIS;
         ahead.patch("{'set':{'/a':1}}");

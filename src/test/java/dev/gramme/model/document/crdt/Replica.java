@@ -114,8 +114,9 @@ final class Replica {
         long time = Math.max(before.earliestNextTime(), HybridLogicalClock.firstOf(clock.wallMillis));
         CausalContext replaced = before.replacedBy(action, seen, clock.wallMillis);
         CausalContext answered = before.writerContext(seen, dot);
+        long leadMillis = HybridLogicalClock.millis(time) - clock.wallMillis;
         List<WritableDocument.Asked> asked =
-                List.of(new WritableDocument.Asked(dot, action, read.unexpired(), hasTtl, false));
+                List.of(new WritableDocument.Asked(dot, action, read.unexpired(), hasTtl, false, leadMillis));
         long confirmedMillis = hasConfirmedTime ? clock.wallMillis : Now.UNCONFIRMED_MILLIS;
         Content content =
                 before.with(asked, seen, time, window, confirmedMillis).content();
