@@ -37,6 +37,7 @@
     <skipTests>false</skipTests>
     <it.jvm></it.jvm>
     <it.forks>1</it.forks>
+    <it.order>alphabetical</it.order>
 
     <quarkus.platform.group-id>io.quarkus.platform</quarkus.platform.group-id>
     <quarkus.platform.artifact-id>quarkus-bom</quarkus.platform.artifact-id>
@@ -341,7 +342,7 @@
         <configuration>
           <!-- One class at a time by default: on two cores, two busy clusters cause false failure detections. -->
           <forkCount>${it.forks}</forkCount>
-          <runOrder>alphabetical</runOrder>
+          <runOrder>${it.order}</runOrder>
           <!-- H2's assertions are off, as in production, because some tests read damaged files. -->
           <argLine>@{argLine} -da:org.h2... ${it.jvm}</argLine>
           <!-- No test, and no process that it starts, may ask the machine for its AWS credentials. -->
