@@ -207,6 +207,7 @@ public final class Simulation {
             passIdleDay(traffic);
         }
         check(new FinalReads(cluster).read());
+        traffic.checkDropsAfterRemoval();
         if (cluster.scenario().has(Feature.REAL_STORAGE)) {
             report(RealEngineKeepsWrites.class, RealEngineKeepsWrites.check(cluster));
         }

@@ -182,6 +182,10 @@ final class Traffic {
     }
 
     /** The cluster must have converged. */
+    void checkDropsAfterRemoval() {
+        report.accept(DropsLeaveNothing.class, droppedBucket.checker().awaitDropsAfterRemoval());
+    }
+
     void checkFeatures() {
         report.accept(NamesReachLiveTables.class, tableNames.findings());
         report.accept(DropsLeaveNothing.class, droppedBucket.checker().findings());

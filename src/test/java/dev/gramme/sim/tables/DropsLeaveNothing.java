@@ -7,6 +7,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.membership.Timings;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
@@ -35,6 +36,7 @@ public final class DropsLeaveNothing {
     private final SimCluster cluster;
     private final SortedMap<Bytes, Write> writes = new TreeMap<>();
     private final List<String> findings = new ArrayList<>();
+    private boolean awaitsRemovedNode;
 
     DropsLeaveNothing(SimCluster cluster) {
         this.cluster = cluster;
@@ -78,18 +80,50 @@ public final class DropsLeaveNothing {
 
     /** Runs the cluster, which must have no faults, until the last drop is done. Without purges it stays in fencing. */
     public void awaitDrops() {
+        if (!endsInTime()) {
+            awaitsRemovedNode = knowsDeadNonMember();
+            if (!awaitsRemovedNode) {
+                findings.add(unfinished());
+            }
+        }
+    }
+
+    /**
+     * A removed node may only be cut off, and keep hints, so purges wait until it has been down for an hour. Lets that
+     * pass if a drop has waited for it, and returns the findings. Values expire meanwhile, so call this last.
+     */
+    public List<String> awaitDropsAfterRemoval() {
+        if (!awaitsRemovedNode) {
+            return List.of();
+        }
+        cluster.timeline().skip(Timings.DEFAULT.forgetMillis() * Timeline.MILLI);
+        cluster.disturbed();
+        return endsInTime() ? List.of() : List.of(unfinished());
+    }
+
+    private boolean endsInTime() {
         Timeline timeline = cluster.timeline();
         long deadlineNanos = timeline.nowNanos() + TIMEOUT_NANOS;
         while (members().stream().map(DroppedBucket::knownTo).anyMatch(this::isAdvancing)) {
             if (timeline.nowNanos() >= deadlineNanos) {
-                findings.add("without faults, a drop does not end: "
-                        + members().stream()
-                                .map(node -> DroppedBucket.knownTo(node).drop())
-                                .toList());
-                return;
+                return false;
             }
             timeline.runUntil(timeline.nowNanos() + 100 * Timeline.MILLI);
         }
+        return true;
+    }
+
+    private boolean knowsDeadNonMember() {
+        return cluster.serving().stream()
+                .flatMap(process -> process.view().nonMembers().stream())
+                .anyMatch(node -> !cluster.node(node).isUp());
+    }
+
+    private String unfinished() {
+        return "without faults, a drop does not end: "
+                + members().stream()
+                        .map(node -> DroppedBucket.knownTo(node).drop())
+                        .toList();
     }
 
     private boolean isAdvancing(BucketProperties bucket) {
