@@ -181,11 +181,11 @@ final class Traffic {
         }
     }
 
-    /** The cluster must have converged. */
     void checkDropsAfterRemoval() {
         report.accept(DropsLeaveNothing.class, droppedBucket.checker().awaitDropsAfterRemoval());
     }
 
+    /** The cluster must have converged. */
     void checkFeatures() {
         report.accept(NamesReachLiveTables.class, tableNames.findings());
         report.accept(DropsLeaveNothing.class, droppedBucket.checker().findings());

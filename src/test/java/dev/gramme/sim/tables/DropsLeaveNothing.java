@@ -81,7 +81,11 @@ public final class DropsLeaveNothing {
     /** Runs the cluster, which must have no faults, until the last drop is done. Without purges it stays in fencing. */
     public void awaitDrops() {
         if (!endsInTime()) {
-            awaitsRemovedNode = knowsDeadNonMember();
+            awaitsRemovedNode = knowsDeadNonMember()
+                    && members().stream()
+                            .map(DroppedBucket::knownTo)
+                            .filter(this::isAdvancing)
+                            .allMatch(DropsLeaveNothing::isFencing);
             if (!awaitsRemovedNode) {
                 findings.add(unfinished());
             }
@@ -98,7 +102,8 @@ public final class DropsLeaveNothing {
         }
         cluster.timeline().skip(Timings.DEFAULT.forgetMillis() * Timeline.MILLI);
         cluster.disturbed();
-        return endsInTime() ? List.of() : List.of(unfinished());
+        findings.clear();
+        return endsInTime() ? findings() : List.of(unfinished());
     }
 
     private boolean endsInTime() {
@@ -127,8 +132,11 @@ public final class DropsLeaveNothing {
     }
 
     private boolean isAdvancing(BucketProperties bucket) {
-        return bucket.isBeingDropped()
-                && (cluster.isPurging() || Objects.requireNonNull(bucket.drop()).phase() != BucketDrop.Phase.FENCING);
+        return bucket.isBeingDropped() && (cluster.isPurging() || !isFencing(bucket));
+    }
+
+    private static boolean isFencing(BucketProperties bucket) {
+        return Objects.requireNonNull(bucket.drop()).phase() == BucketDrop.Phase.FENCING;
     }
 
     /** The cluster must have converged. */

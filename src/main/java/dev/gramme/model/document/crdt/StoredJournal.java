@@ -40,7 +40,7 @@ final class StoredJournal {
         }
     }
 
-    /** A change's part of the stamps. Few changes have a lead, so the lowest bit of the time says whether one follows. */
+    /** A change's part of the stamps. Few changes have a lead, so the time's lowest bit says whether one follows. */
     private record Dating(Dot dot, long sincePrevious, long leadMinutes) {
         static Dating read(PieceReader pieces) {
             Dot dot = pieces.dot();
