@@ -377,6 +377,45 @@ class DocumentRulesTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "3, false, '{\"a\":2,\"n\":1}'",
+        "3, true, '{\"a\":2}'",
+        "2, false, '{\"a\":2,\"n\":1}'",
+        "2, true, '{\"a\":2,\"n\":1}'"
+    })
+    void a_resent_increment_counts_once_and_is_removed_with_its_twin_unless_it_is_forgotten(
+            int remembered, boolean isRemoved, String expected) {
+        Action increment = Change.patch(Replica.utf8("{'increment':{'/n':1}}")).asPatch(Bytes.utf8("resent"));
+        two.window = Replica.remembering(remembered);
+        two.patch("{'set':{'/a':0}}");
+        two.change(increment, ClientContext.NONE, false);
+        two.state =
+                two.state.rememberingResent(List.of(DocumentState.of(two.state).entryOf(increment)));
+        two.patch("{'set':{'/a':1}}");
+        two.patch("{'set':{'/a':2}}");
+        one.change(increment, ClientContext.NONE, false);
+        one.patch(isRemoved ? "{'remove':['/n']}" : "{'remove':['/other']}");
+
+        assertBothShow(expected);
+    }
+
+    @Test
+    void a_retry_of_a_document_that_is_dated_ahead_acts_once_although_both_sides_keep_only_its_receipt() {
+        clock.wallMillis += 2 * RetryWindow.DAY_MILLIS;
+        one.patch("{'set':{'/a':1}}");
+        clock.wallMillis -= 2 * RetryWindow.DAY_MILLIS;
+        one.patch("{'increment':{'/n':1}}", "retried");
+        two.patch("{'increment':{'/n':1}}", "retried");
+        List<Document> sides = List.of(one.document(), two.document());
+        sides.forEach(Document::forgetAll);
+
+        Document merged =
+                Merge.of(DocumentCodec.decode(DocumentCodec.encode(sides.getFirst())), sides.getLast(), List.of());
+
+        assertThat(Shown.of(merged.root).json()).isEqualTo(json("{'a':1,'n':1}"));
+    }
+
+    @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void an_idempotency_key_stands_for_another_change_after_a_day(boolean hasConfirmedTime) {
         one.hasConfirmedTime = hasConfirmedTime;
