@@ -73,12 +73,6 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
         return Bytes.utf8(json.encode());
     }
 
-    /** Whether this change replaces or deletes a document in which its writer has read the other one's increment. */
-    public boolean removesCountOf(DocumentChange other) {
-        return (kind == Kind.PUT || kind == Kind.DELETE)
-                && write.seen().writes().get(other.write.number());
-    }
-
     boolean removes(String item) {
         return switch (kind) {
             case ADD, APPEND, RENEW -> false;

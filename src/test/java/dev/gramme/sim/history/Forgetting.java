@@ -138,20 +138,6 @@ public final class Forgetting {
                 : null;
     }
 
-    /** Whether a version had dropped one attempt of a change from its journal before it met another. */
-    public boolean wasDroppedApart(Key key, String name, long untilNanos) {
-        List<Copy> copies = copiesOf(key, name);
-        KeyMemory memory = memoryOf(key);
-        return memory.births().stream()
-                .filter(birth -> birth.atNanos() <= untilNanos)
-                .map(memory::logOf)
-                .filter(log -> hasOnlySome(log.context(), copies))
-                .anyMatch(log -> copies.stream()
-                        .anyMatch(copy -> log.forgotten().covers(copy.dot())
-                                && log.recent().stream()
-                                        .noneMatch(kept -> kept.dot().equals(copy.dot()))));
-    }
-
     /** Returns how many nodes have applied a change of a document. */
     public int timesApplied(Key key, String name) {
         return copiesOf(key, name).size();

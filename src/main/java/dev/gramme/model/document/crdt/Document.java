@@ -237,23 +237,26 @@ final class Document {
         return read;
     }
 
-    void forgetOld(RetryWindow window, long wallMillis) {
+    /** @param resent the changes that the key remembers apart from the journal */
+    void forgetOld(RetryWindow window, long wallMillis, List<Receipt> resent) {
         if (journal.isTooLong(window, wallMillis)) {
-            forget(journal.shorten(window, wallMillis));
+            forget(journal.shorten(window, wallMillis), resent);
         }
     }
 
     void forgetAll() {
-        forget(journal.keepEntries(0));
+        forget(journal.keepEntries(0), List.of());
     }
 
     /** Forgets the changes from before a hybrid logical time. Their receipts stay, so retries are still recognised. */
     void forgetBefore(long time) {
-        forget(journal.keepEntries(
-                journal.latest(entry -> entry.stamp().time() >= time).size()));
+        forget(
+                journal.keepEntries(
+                        journal.latest(entry -> entry.stamp().time() >= time).size()),
+                List.of());
     }
 
-    private void forget(List<Entry> entries) {
+    private void forget(List<Entry> entries, List<Receipt> resent) {
         for (Entry entry : entries) {
             forgotten = forgotten.withUpTo(entry.dot());
             forgottenTime = Math.max(forgottenTime, entry.stamp().time());
@@ -261,7 +264,7 @@ final class Document {
         }
         cuts.addAll(entries);
         attempts.dropOld(forgotten);
-        pastIncrements.retainFor(journal);
+        pastIncrements.retainFor(journal, resent);
         CausalContext summed = pastIncrements.before(forgotten);
         root.forEach(
                 "",

@@ -150,15 +150,20 @@ public final class DocumentState implements WritableDocument {
                                         DocumentCodec.isFormatOf(one) && DocumentCodec.hasKey(one.value(), keyHash)));
     }
 
-    /** Leaves out changes from more than a day before the latest, because their idempotency keys may be reused. */
     private static @Nullable Receipt findResent(VersionSet state, long keyHash) {
+        return recentlyResent(state)
+                .filter(receipt -> receipt.keyHash() == keyHash)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Leaves out changes from more than a day before the latest, because their idempotency keys may be reused. */
+    private static Stream<Receipt> recentlyResent(VersionSet state) {
         long oldestTime = state.latestTime() - HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS);
         return state.replaced().resent().entries().stream()
                 .map(ResentWrites.Entry::write)
-                .filter(write -> write.keyHash() == keyHash && write.time() >= oldestTime)
-                .findFirst()
-                .map(Receipt::of)
-                .orElse(null);
+                .filter(write -> write.time() >= oldestTime)
+                .map(Receipt::of);
     }
 
     @Override
@@ -256,7 +261,7 @@ public final class DocumentState implements WritableDocument {
             }
             edits.add(next.apply());
         }
-        document.forgetOld(window, wallMillis);
+        document.forgetOld(window, wallMillis, recentlyResent(state).toList());
         encoded = DocumentCodec.encode(document);
         if (encoded.size() > DocumentLimits.MAX_STORED_BYTES) {
             document.forgetAll();

@@ -90,7 +90,8 @@ final class Merge {
         }
         takeOver(one, other);
         one.journal.addReceipts(other.journal.find(any -> true));
-        one.attempts.linkAmong(one.journal.find(any -> true));
+        one.attempts.linkAmong(Stream.concat(one.journal.find(any -> true).stream(), resent.stream())
+                .toList());
         new Join(one, other).run();
         other.pastIncrements.all().forEach(one.pastIncrements::add);
         other.cuts.all().forEach(one.cuts::add);

@@ -4,13 +4,16 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * The single increments of changes that were forgotten within the retry window, because the document was converted or
- * large values have filled its journal. With them, a {@link Join} can still take one out of a run. Mutable.
+ * The single increments of forgotten changes whose retries are still recognised: the document was converted, large
+ * values have filled its journal, or a node has resent the change. With them, a merge can still take one out of a run.
+ * Mutable.
  */
 final class PastIncrements {
     private static final int MAX_BYTES = 256 << 10;
@@ -30,11 +33,13 @@ final class PastIncrements {
     }
 
     /** Drops those whose changes have no receipts any more, and the oldest of too many. */
-    void retainFor(Journal journal) {
+    void retainFor(Journal journal, List<Receipt> resent) {
         if (increments.isEmpty()) {
             return;
         }
-        Set<Dot> known = journal.find(any -> true).stream().map(Receipt::dot).collect(Collectors.toSet());
+        Set<Dot> known = Stream.concat(journal.find(any -> true).stream(), resent.stream())
+                .map(Receipt::dot)
+                .collect(Collectors.toSet());
         increments.removeIf(increment -> !known.contains(increment.value().lastDot()));
         long bytes = increments.stream().mapToLong(PastIncrements::sizeOf).sum();
         while (bytes > MAX_BYTES) {

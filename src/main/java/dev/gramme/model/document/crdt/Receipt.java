@@ -6,6 +6,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.RetryWindow;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /**
  * Identifies one attempt of a change, and recognises its retries.
@@ -25,14 +26,17 @@ record Receipt(long keyHash, short digest, Stamp stamp, long leadMinutes) {
     }
 
     /**
-     * After a day, a client may use an idempotency key for another change. A wrong clock can put either the stamps or
-     * the coordinators' times of two attempts that far apart, so both must say that a day has passed.
+     * After a day, a client may use an idempotency key for another change. A wrong clock can put an attempt's stamp or
+     * its coordinator's time that far off, so each must say that a day has passed.
      */
     boolean isWithinDayOf(Receipt other) {
-        long stampsApartMillis =
-                HybridLogicalClock.millis(stamp.time()) - HybridLogicalClock.millis(other.stamp.time());
-        long clocksApartMillis = stampsApartMillis - TimeUnit.MINUTES.toMillis(leadMinutes - other.leadMinutes);
-        return Math.min(Math.abs(stampsApartMillis), Math.abs(clocksApartMillis)) <= RetryWindow.DAY_MILLIS;
+        return datesMillis()
+                .anyMatch(own -> other.datesMillis().anyMatch(its -> Math.abs(own - its) <= RetryWindow.DAY_MILLIS));
+    }
+
+    private LongStream datesMillis() {
+        long stampMillis = HybridLogicalClock.millis(stamp.time());
+        return LongStream.of(stampMillis, stampMillis - TimeUnit.MINUTES.toMillis(leadMinutes));
     }
 
     Dot dot() {

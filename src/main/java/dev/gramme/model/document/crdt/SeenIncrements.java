@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Removes the increments that one change has seen from the fields that it removes or replaces. A run may have further
@@ -51,7 +52,9 @@ record SeenIncrements(Document document, Entry entry, CausalContext seen) {
         }
         List<Run> later = incrementsAfter(counter, path, run);
         // Beyond its vector, the change has seen those of which it has seen another attempt.
-        later.stream().filter(increment -> seen.covers(increment.lastDot())).forEach(pieces::add);
+        Stream.concat(later.stream(), forgottenAfter(counter, path, run))
+                .filter(increment -> seen.covers(increment.lastDot()))
+                .forEach(pieces::add);
         if (counter <= run.from().counter()) {
             return true;
         }
@@ -84,5 +87,12 @@ record SeenIncrements(Document document, Entry entry, CausalContext seen) {
                         increment.path().equals(path) && increment.value().overlaps(run))
                 .map(At::value)
                 .toList();
+    }
+
+    private Stream<Run> forgottenAfter(long counter, String path, Run run) {
+        return document.pastIncrements.all().stream()
+                .filter(increment -> increment.path().equals(path))
+                .map(At::value)
+                .filter(increment -> increment.overlaps(run) && increment.to().counter() > counter);
     }
 }

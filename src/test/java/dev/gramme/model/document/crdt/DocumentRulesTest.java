@@ -7,13 +7,17 @@ import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentLimits;
 import dev.gramme.model.document.Expiry;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.document.Stamp;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.RetryWindow;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -376,27 +380,55 @@ class DocumentRulesTest {
         assertBothShow("{'a':1,'n':1}");
     }
 
+    /** A forgotten twin has left only its receipt, as when large values have filled the journal. */
     @ParameterizedTest
-    @CsvSource({
-        "3, false, '{\"a\":2,\"n\":1}'",
-        "3, true, '{\"a\":2}'",
-        "2, false, '{\"a\":2,\"n\":1}'",
-        "2, true, '{\"a\":2,\"n\":1}'"
-    })
-    void a_resent_increment_counts_once_and_is_removed_with_its_twin_unless_it_is_forgotten(
-            int remembered, boolean isRemoved, String expected) {
-        Action increment = Change.patch(Replica.utf8("{'increment':{'/n':1}}")).asPatch(Bytes.utf8("resent"));
-        two.window = Replica.remembering(remembered);
-        two.patch("{'set':{'/a':0}}");
-        two.change(increment, ClientContext.NONE, false);
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void a_resent_change_that_a_replica_has_forgotten_acts_once_and_is_removed_with_its_twin(
+            boolean isRemoved, boolean isTwinForgotten) {
+        Action change = Change.patch(Replica.utf8("{'increment':{'/o/n':1},'append':{'/o/l':'x'}}"))
+                .asPatch(Bytes.utf8("resent"));
+        two.window = Replica.remembering(2);
+        two.patch("{'increment':{'/o/n':10}}");
+        two.change(change, ClientContext.NONE, false);
         two.state =
-                two.state.rememberingResent(List.of(DocumentState.of(two.state).entryOf(increment)));
-        two.patch("{'set':{'/a':1}}");
-        two.patch("{'set':{'/a':2}}");
-        one.change(increment, ClientContext.NONE, false);
-        one.patch(isRemoved ? "{'remove':['/n']}" : "{'remove':['/other']}");
+                two.state.rememberingResent(List.of(DocumentState.of(two.state).entryOf(change)));
+        two.patch("{'increment':{'/o/n':100}}");
+        two.patch("{'increment':{'/o/n':1000}}");
+        one.change(change, ClientContext.NONE, false);
+        one.patch(isRemoved ? "{'remove':['/o']}" : "{'remove':['/other']}");
+        if (isTwinForgotten) {
+            one.forgetAll();
+        }
 
-        assertBothShow(expected);
+        assertBothShow(isRemoved ? "{'o':{'n':1110}}" : "{'o':{'l':['x'],'n':1111}}");
+    }
+
+    @Test
+    void a_late_attempt_in_the_form_of_the_previous_release_does_not_outlive_the_delete_of_its_resent_twin() {
+        Action change = Change.patch(Replica.utf8("{'increment':{'/n':4},'add':{'/l':'x'}}"))
+                .asPatch(Bytes.utf8("resent"));
+        one.isOfPreviousRelease = true;
+        one.change(change, ClientContext.NONE, false);
+        two.window = Replica.remembering(2);
+        two.change(change, ClientContext.NONE, false);
+        two.state =
+                two.state.rememberingResent(List.of(DocumentState.of(two.state).entryOf(change)));
+        two.patch("{'increment':{'/n':1}}");
+        two.delete(two.context());
+
+        assertBothShow("");
+    }
+
+    @Test
+    void a_forwarded_retry_acts_once_although_its_coordinator_has_a_wrong_clock_and_the_document_is_dated_ahead() {
+        long day = HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS);
+        long dayMinutes = TimeUnit.DAYS.toMinutes(1);
+        Receipt ahead = new Receipt(7, (short) 0, new Stamp(new Dot(1, 1), 12 * day), 2 * dayMinutes);
+
+        assertThat(ahead.isWithinDayOf(new Receipt(7, (short) 0, new Stamp(new Dot(2, 1), 10 * day), 5 * dayMinutes)))
+                .isTrue();
+        assertThat(ahead.isWithinDayOf(new Receipt(7, (short) 0, new Stamp(new Dot(2, 1), 8 * day), 5 * dayMinutes)))
+                .isFalse();
     }
 
     @Test

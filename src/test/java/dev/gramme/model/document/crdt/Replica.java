@@ -126,6 +126,14 @@ final class Replica {
         return true;
     }
 
+    /** Leaves only the receipts of the changes. */
+    void forgetAll() {
+        DocumentState merged = DocumentState.of(state);
+        merged.document().forgetAll();
+        state = new VersionSet(
+                state.context(), List.of(state.siblings().getFirst().revised(merged.content())), state.replaced());
+    }
+
     void receive(Replica other) {
         state = state.mergeAndRemember(other.state).applyPolicy(ConflictPolicy.MERGE);
     }

@@ -2,7 +2,6 @@ package dev.gramme.sim.checks.history;
 
 import dev.gramme.model.document.crdt.ReferenceDocument;
 import dev.gramme.model.document.crdt.ReferenceDocument.Change;
-import dev.gramme.model.document.crdt.ReferenceDocument.Reading;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.sim.history.DocumentChange;
@@ -13,10 +12,7 @@ import dev.gramme.sim.history.ModelledDocument;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Write;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -37,12 +33,12 @@ public final class DocumentsEqualTheirModel implements Checker {
                 continue;
             }
             Set<Change> changes = model.changesIn(answer.replicaState());
-            Reading expected = model.read(changes, answer.atMillis());
-            Reading shown = ReferenceDocument.readingOf(answer.visible().values());
+            ReferenceDocument.Reading expected = model.read(changes, answer.atMillis());
+            ReferenceDocument.Reading shown =
+                    ReferenceDocument.readingOf(answer.visible().values());
             if (expected.equals(shown)) {
                 history.tally().judged(getClass());
-            } else if (model.allowsForLateExpiry(shown, changes, answer.atMillis())
-                    || keepsForgottenIncrements(shown, expected, read, history)) {
+            } else if (model.allowsForLateExpiry(shown, changes, answer.atMillis())) {
                 history.tally().excused(getClass(), Excuse.MEMORY_EXCEEDED);
             } else if (history.documents().changesOf(read.key()).stream()
                     .noneMatch(change -> RepeatedChanges.excuses(getClass(), change, read, history))) {
@@ -51,39 +47,6 @@ public final class DocumentsEqualTheirModel implements Checker {
             checkPresence(read, changes, model, history, found);
         }
         return found;
-    }
-
-    /**
-     * A replica has forgotten its attempt of an increment, and a client has removed the counter after it saw another.
-     * The attempt can't be taken out of the replica's total any more, so the count may be higher by exactly that much.
-     */
-    private static boolean keepsForgottenIncrements(Reading shown, Reading expected, Read read, History history) {
-        List<DocumentChange> changes = history.documents().changesOf(read.key());
-        Set<Long> counts = new HashSet<>(Set.of(countOf(expected)));
-        for (DocumentChange change : changes) {
-            boolean mayStay = changes.stream().anyMatch(other -> other.removesCountOf(change))
-                    && history.ledger()
-                            .forgetting()
-                            .wasDroppedApart(read.key(), change.write().name(), read.answeredNanos());
-            if (mayStay) {
-                List.copyOf(counts).forEach(count -> counts.add(count + change.amount()));
-            }
-        }
-        return countOf(shown) != countOf(expected)
-                && counts.contains(countOf(shown))
-                && withoutCount(shown).equals(withoutCount(expected));
-    }
-
-    private static long countOf(Reading reading) {
-        return reading.json() instanceof Map<?, ?> fields && fields.get("count") instanceof Number count
-                ? count.longValue()
-                : 0;
-    }
-
-    private static Map<Object, Object> withoutCount(Reading reading) {
-        Map<Object, Object> rest = new HashMap<>(reading.json() instanceof Map<?, ?> fields ? fields : Map.of());
-        rest.remove("count");
-        return rest;
     }
 
     private void checkPresence(
