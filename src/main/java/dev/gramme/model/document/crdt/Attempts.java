@@ -38,7 +38,8 @@ final class Attempts {
     /** Links the receipts that belong to the same change. After a day, its key may stand for another one. */
     void linkAmong(List<Receipt> receipts) {
         Map<Long, Receipt> byKey = new HashMap<>();
-        for (Receipt receipt : receipts) {
+        for (Receipt receipt :
+                receipts.stream().sorted(Comparator.comparing(Receipt::stamp)).toList()) {
             if (receipt.keyHash() != 0
                     && byKey.put(receipt.keyHash(), receipt) instanceof Receipt other
                     && other.digest() == receipt.digest()

@@ -39,7 +39,8 @@ final class Conversion {
                 .forEach((path, pieces) ->
                         conversion.addField(path, pieces, content.objects().contains(path)));
         content.sums().forEach(conversion::addSum);
-        document.pastIncrements.retainFor(document.journal, List.of());
+        document.pastIncrements.retainFor(document.journal, Stream.empty());
+        document.pastIncrements.limitSize();
         document.attempts.linkAmong(document.journal.find(any -> true));
         // A replica that has settled such a write has it under its own dot, so the derived one is like a retry.
         content.derived().forEach((own, derived) -> document.attempts.link(List.of(own, derived)));

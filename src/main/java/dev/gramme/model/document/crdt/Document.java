@@ -240,23 +240,25 @@ final class Document {
     /** @param resent the changes that the key remembers apart from the journal */
     void forgetOld(RetryWindow window, long wallMillis, List<Receipt> resent) {
         if (journal.isTooLong(window, wallMillis)) {
-            forget(journal.shorten(window, wallMillis), resent);
+            forget(journal.shorten(window, wallMillis));
+            pastIncrements.retainFor(journal, resent.stream().flatMap(one -> attempts.dotsOf(one.dot()).stream()));
+            compact();
         }
     }
 
     void forgetAll() {
-        forget(journal.keepEntries(0), List.of());
+        forget(journal.keepEntries(0));
+        compact();
     }
 
     /** Forgets the changes from before a hybrid logical time. Their receipts stay, so retries are still recognised. */
     void forgetBefore(long time) {
-        forget(
-                journal.keepEntries(
-                        journal.latest(entry -> entry.stamp().time() >= time).size()),
-                List.of());
+        forget(journal.keepEntries(
+                journal.latest(entry -> entry.stamp().time() >= time).size()));
+        compact();
     }
 
-    private void forget(List<Entry> entries, List<Receipt> resent) {
+    private void forget(List<Entry> entries) {
         for (Entry entry : entries) {
             forgotten = forgotten.withUpTo(entry.dot());
             forgottenTime = Math.max(forgottenTime, entry.stamp().time());
@@ -264,7 +266,10 @@ final class Document {
         }
         cuts.addAll(entries);
         attempts.dropOld(forgotten);
-        pastIncrements.retainFor(journal, resent);
+    }
+
+    private void compact() {
+        pastIncrements.limitSize();
         CausalContext summed = pastIncrements.before(forgotten);
         root.forEach(
                 "",

@@ -4,7 +4,6 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.util.Collection;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -32,15 +31,17 @@ final class PastIncrements {
         increments.add(increment);
     }
 
-    /** Drops those whose changes have no receipts any more, and the oldest of too many. */
-    void retainFor(Journal journal, List<Receipt> resent) {
-        if (increments.isEmpty()) {
-            return;
+    /** Drops those whose changes have no receipts any more, unless they are among these attempts of resent changes. */
+    void retainFor(Journal journal, Stream<Dot> resent) {
+        if (!increments.isEmpty()) {
+            Set<Dot> known = Stream.concat(journal.find(any -> true).stream().map(Receipt::dot), resent)
+                    .collect(Collectors.toSet());
+            increments.removeIf(increment -> !known.contains(increment.value().lastDot()));
         }
-        Set<Dot> known = Stream.concat(journal.find(any -> true).stream(), resent.stream())
-                .map(Receipt::dot)
-                .collect(Collectors.toSet());
-        increments.removeIf(increment -> !known.contains(increment.value().lastDot()));
+    }
+
+    /** Drops the oldest of too many. */
+    void limitSize() {
         long bytes = increments.stream().mapToLong(PastIncrements::sizeOf).sum();
         while (bytes > MAX_BYTES) {
             bytes -= sizeOf(increments.removeFirst());

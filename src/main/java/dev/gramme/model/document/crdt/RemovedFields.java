@@ -84,7 +84,10 @@ public final class RemovedFields {
         Map<Dot, Long> receipts = receiptTimes(document);
         document.cuts.all().forEach(cut -> times.add(millisOf(cut.by(), receipts)));
         document.pastIncrements.all().stream()
-                .filter(increment -> document.root.at(increment.path()).counter.isEmpty())
+                .filter(increment -> !document.root
+                        .at(increment.path())
+                        .counter
+                        .spans(increment.value().lastDot()))
                 .forEach(increment -> times.add(millisOf(increment.value().lastDot(), receipts)));
     }
 

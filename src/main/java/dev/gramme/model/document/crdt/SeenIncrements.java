@@ -34,8 +34,11 @@ record SeenIncrements(Document document, Entry entry, CausalContext seen) {
                 List<Run> pieces = new ArrayList<>(1);
                 isExact &= findSeen(counter.path(), run, pieces);
                 for (Run piece : pieces) {
-                    field.counter = field.counter.minus(piece);
-                    removed.add(new At<>(counter.path(), piece));
+                    // Two conversions may have described one increment differently, and an undo must add it only once.
+                    if (field.counter.spans(piece.lastDot())) {
+                        field.counter = field.counter.minus(piece);
+                        removed.add(new At<>(counter.path(), piece));
+                    }
                 }
             }
         }
@@ -52,7 +55,10 @@ record SeenIncrements(Document document, Entry entry, CausalContext seen) {
         }
         List<Run> later = incrementsAfter(counter, path, run);
         // Beyond its vector, the change has seen those of which it has seen another attempt.
-        Stream.concat(later.stream(), forgottenAfter(counter, path, run))
+        Stream.concat(
+                        later.stream(),
+                        forgottenIn(path, run)
+                                .filter(increment -> increment.to().counter() > counter))
                 .filter(increment -> seen.covers(increment.lastDot()))
                 .forEach(pieces::add);
         if (counter <= run.from().counter()) {
@@ -61,7 +67,14 @@ record SeenIncrements(Document document, Entry entry, CausalContext seen) {
         boolean isRemembered = !later.isEmpty()
                 && (document.forgotten.contiguousCounterOf(run.actor()) <= counter
                         || later.getLast().from().counter() <= counter);
-        // Otherwise the change itself may tell, by what it has removed at the replica that it comes from.
+        if (!isRemembered) {
+            // Other attempts have extended the vector beyond what the change itself has removed.
+            forgottenIn(path, run)
+                    .filter(increment ->
+                            increment.to().counter() <= counter && !entry.seen().covers(increment.lastDot()))
+                    .forEach(pieces::add);
+        }
+        // Without the journal, the change itself may tell, by what it has removed at the replica that it comes from.
         Optional<Run.Point> point = isRemembered
                 ? Optional.of(later.getLast().from())
                 : entry.cuts()
@@ -89,10 +102,10 @@ record SeenIncrements(Document document, Entry entry, CausalContext seen) {
                 .toList();
     }
 
-    private Stream<Run> forgottenAfter(long counter, String path, Run run) {
+    private Stream<Run> forgottenIn(String path, Run run) {
         return document.pastIncrements.all().stream()
                 .filter(increment -> increment.path().equals(path))
                 .map(At::value)
-                .filter(increment -> increment.overlaps(run) && increment.to().counter() > counter);
+                .filter(increment -> increment.overlaps(run));
     }
 }

@@ -11,6 +11,7 @@ import dev.gramme.model.document.Stamp;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.RetryWindow;
@@ -380,6 +381,61 @@ class DocumentRulesTest {
         assertBothShow("{'a':1,'n':1}");
     }
 
+    private static Action increment(int amount, String idempotencyKey) {
+        return Change.patch(Replica.utf8("{'increment':{'/n':" + amount + "}}")).asPatch(Bytes.utf8(idempotencyKey));
+    }
+
+    @Test
+    void a_forgotten_resent_increment_is_removed_with_its_twin_if_it_directly_follows_what_was_read() {
+        two.window = Replica.remembering(2);
+        two.writesOtherKeys = false;
+        two.change(increment(10, ""), ClientContext.NONE, false);
+        sync();
+        two.resend(increment(1, "resent"));
+        for (int i = 0; i < 3; i++) {
+            two.change(increment(100, ""), ClientContext.NONE, false);
+        }
+        one.change(increment(1, "resent"), ClientContext.NONE, false);
+        one.patch("{'remove':['/n']}");
+
+        assertBothShow("{'n':300}");
+    }
+
+    @Test
+    void the_attempt_that_counts_is_removed_by_a_replica_that_has_seen_only_the_resent_one() {
+        Replica three = new Replica(3, clock);
+        one.window = Replica.remembering(2);
+        one.patch("{'set':{'/a':1}}");
+        one.change(increment(1, "resent"), ClientContext.NONE, false);
+        two.resend(increment(1, "resent"));
+        three.receive(two);
+        sync();
+        for (int i = 0; i < 3; i++) {
+            one.change(increment(100, ""), ClientContext.NONE, false);
+        }
+        three.patch("{'remove':['/n']}");
+        one.receive(three);
+
+        assertBothShow("{'a':1,'n':300}");
+    }
+
+    @Test
+    void a_resent_increment_is_erased_after_its_removal_although_the_counter_has_begun_again() {
+        one.window = Replica.remembering(2);
+        one.resend(increment(7, "resent"));
+        one.patch("{'remove':['/n']}");
+        for (int i = 0; i < 4; i++) {
+            one.change(increment(1, ""), ClientContext.NONE, false);
+        }
+        assertThat(one.document().pastIncrements.all()).hasSize(1);
+
+        long laterMillis = clock.wallMillis + RetryWindow.DAY_MILLIS;
+        one.state = RemovedFields.forget(one.state, ConflictPolicy.MERGE, laterMillis, laterMillis);
+
+        assertThat(one.document().pastIncrements.all()).isEmpty();
+        assertThat(one.read()).isEqualTo(json("{'n':4}"));
+    }
+
     /** A forgotten twin has left only its receipt, as when large values have filled the journal. */
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
@@ -389,9 +445,7 @@ class DocumentRulesTest {
                 .asPatch(Bytes.utf8("resent"));
         two.window = Replica.remembering(2);
         two.patch("{'increment':{'/o/n':10}}");
-        two.change(change, ClientContext.NONE, false);
-        two.state =
-                two.state.rememberingResent(List.of(DocumentState.of(two.state).entryOf(change)));
+        two.resend(change);
         two.patch("{'increment':{'/o/n':100}}");
         two.patch("{'increment':{'/o/n':1000}}");
         one.change(change, ClientContext.NONE, false);
@@ -410,9 +464,7 @@ class DocumentRulesTest {
         one.isOfPreviousRelease = true;
         one.change(change, ClientContext.NONE, false);
         two.window = Replica.remembering(2);
-        two.change(change, ClientContext.NONE, false);
-        two.state =
-                two.state.rememberingResent(List.of(DocumentState.of(two.state).entryOf(change)));
+        two.resend(change);
         two.patch("{'increment':{'/n':1}}");
         two.delete(two.context());
 
@@ -420,7 +472,7 @@ class DocumentRulesTest {
     }
 
     @Test
-    void a_forwarded_retry_acts_once_although_its_coordinator_has_a_wrong_clock_and_the_document_is_dated_ahead() {
+    void attempts_are_within_a_day_if_the_clock_of_one_agrees_with_the_stamp_of_the_other() {
         long day = HybridLogicalClock.firstOf(RetryWindow.DAY_MILLIS);
         long dayMinutes = TimeUnit.DAYS.toMinutes(1);
         Receipt ahead = new Receipt(7, (short) 0, new Stamp(new Dot(1, 1), 12 * day), 2 * dayMinutes);

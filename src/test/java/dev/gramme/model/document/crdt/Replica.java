@@ -34,6 +34,7 @@ final class Replica {
     VersionSet state = VersionSet.EMPTY;
     RetryWindow window = RetryWindow.DEFAULT;
     boolean hasConfirmedTime = true;
+    boolean writesOtherKeys = true;
 
     /** Whether it acts like a member of 0.9, which also takes a PUT whose read it lacks. */
     boolean isOfPreviousRelease;
@@ -108,8 +109,7 @@ final class Replica {
         if (!isOfPreviousRelease) {
             before.checkReach(action, seen);
         }
-        // The actor also writes other keys.
-        counter += 1 + counter % 2;
+        counter += writesOtherKeys ? 1 + counter % 2 : 1;
         Dot dot = new Dot(actor, counter);
         long time = Math.max(before.earliestNextTime(), HybridLogicalClock.firstOf(clock.wallMillis));
         CausalContext replaced = before.replacedBy(action, seen, clock.wallMillis);
@@ -124,6 +124,12 @@ final class Replica {
         lastStamp = new Stamp(dot, time);
         answeredContext = answered;
         return true;
+    }
+
+    /** Applies a change that a node has sent to a second coordinator. */
+    void resend(Action action) {
+        change(action, ClientContext.NONE, false);
+        state = state.rememberingResent(List.of(DocumentState.of(state).entryOf(action)));
     }
 
     /** Leaves only the receipts of the changes. */
