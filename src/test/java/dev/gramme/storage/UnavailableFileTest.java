@@ -307,9 +307,8 @@ class UnavailableFileTest {
     @Test
     void a_node_that_can_not_reserve_counters_gives_no_dots_until_it_can() throws IOException {
         try (NodeStorage storage = open()) {
-            Path inTheWay = Files.createDirectory(directory.resolve("identity.new"));
-            // An empty directory would be replaced.
-            Path content = Files.createFile(inTheWay.resolve("content"));
+            // The new file can't be created while a directory with contents has its name.
+            Path obstacle = Files.createDirectories(directory.resolve("identity.new/obstacle"));
             long last = 0;
             while (last >= 0) {
                 try {
@@ -320,8 +319,7 @@ class UnavailableFileTest {
                 }
             }
             assertTrue(String.join("", storage.status().unavailableFiles()).contains("identity"));
-            Files.delete(content);
-            Files.delete(inTheWay);
+            Files.delete(obstacle);
             assertTrue(storage.dots().mint().counter() > ActorCounters.BLOCK);
             assertNothingLost(storage);
         }
