@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Two coordinators may both write the put. That is safe: their versions bear the same idempotency key and collapse
  * into one. So this node also tries the next candidate when a coordinator answers that the outcome is indeterminate.
- * The client hears "failed" only if no candidate can have written anything: each refused the put, or was never reached.
  *
  * <p>Requests for strong keys, even reads, are forwarded to their proposer in the same way. The records of one batch
  * are separate puts that must all reach the same coordinator.
@@ -70,6 +69,7 @@ public final class ForwardedCommand extends Operation {
     private final CoordinatorContext context;
     private final ForwardCandidates candidates;
     private final ForwardPauses pauses;
+    private final ForwardFailure failure;
     /** All records of the put's batch; empty if it came alone. */
     private final List<Key> batch;
 
@@ -79,10 +79,6 @@ public final class ForwardedCommand extends Operation {
     private boolean isHedged;
     private boolean awaitsResult;
     private @Nullable Decision decision;
-    /** The client's answer if every candidate refuses or can't be reached. */
-    private PutOutcome.Failed refusal;
-    /** Set if a candidate may have written the put. It then takes precedence over any refusal. */
-    private PutOutcome.@Nullable Indeterminate indeterminate;
 
     private ForwardedCommand(
             CommandRequest request, PutOutcome.Failed refusal, EventContext event, CoordinatorContext context) {
@@ -97,10 +93,10 @@ public final class ForwardedCommand extends Operation {
             CoordinatorContext context) {
         super(event.nextId(request.key().bucket()), request.partition(), fence);
         this.request = request;
-        this.refusal = refusal;
         this.context = context;
         this.candidates = new ForwardCandidates(this, request, event, context);
         this.pauses = new ForwardPauses(request, candidates, context);
+        this.failure = new ForwardFailure(candidates, request.needed(), refusal);
         this.batch = context.local().batchOf(request.key());
     }
 
@@ -126,7 +122,7 @@ public final class ForwardedCommand extends Operation {
     /** Forwards a command for a strong key that this node has begun, and gives up because its disk is slow. */
     public static void takeOver(CommandRequest request, EventContext event, CoordinatorContext context) {
         ForwardedCommand put = new ForwardedCommand(request, UNREACHABLE, event, context);
-        put.mayHaveActed(context.self() + " has a slow disk");
+        put.failure.mayHaveActed(context.self() + " has a slow disk");
         // This node no longer counts as a healthy owner, so the others go first. It remains the last resort.
         put.candidates.declined(context.self());
         put.begin(
@@ -155,8 +151,7 @@ public final class ForwardedCommand extends Operation {
         PutOutcome.Failed refusal = outcome instanceof PutOutcome.Failed failed ? failed : UNREACHABLE;
         ForwardedCommand put = new ForwardedCommand(request, refusal, fence, event, context);
         if (outcome instanceof PutOutcome.Indeterminate unknown) {
-            put.indeterminate = unknown;
-            put.candidates.mayHaveActed();
+            put.failure.unknown(unknown);
         }
         put.candidates.triedHere();
         put.begin(ReplicaSelector.coordinators(request, event, context), event);
@@ -198,14 +193,13 @@ public final class ForwardedCommand extends Operation {
             }
         }
 
-        if (pauses.awaitsRing(refusal, event)) {
+        if (pauses.awaitsRing(failure.refusal(), event)) {
             phase = Phase.PAUSED;
             retryNanos = pauses.nextRetryNanos(event);
         } else if (candidates.silent().isEmpty()) {
-            answer(indeterminate == null ? refusal : indeterminate, event);
+            answer(failure.outcome(), event);
         } else if (candidates.silentNodes().noneMatch(event.cluster().view()::mayAnswer)) {
-            answerIndeterminate(
-                    "no answer from " + candidates.silentNodes().toList() + ", which can no longer be reached", event);
+            giveUp(", which can no longer be reached", event);
         }
     }
 
@@ -217,7 +211,7 @@ public final class ForwardedCommand extends Operation {
         }
         PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
         if (refused != null) {
-            refused(refused);
+            failure.refused(refused);
             return false;
         }
         phase = Phase.ENDED;
@@ -231,7 +225,7 @@ public final class ForwardedCommand extends Operation {
         if (context.proposer().propose(own, /* mayHaveActed= */ true, event, context)
                 instanceof PutOutcome.Failed refused) {
             phase = Phase.NO_CANDIDATE_LEFT;
-            refused(refused);
+            failure.refused(refused);
             return false;
         }
         return true;
@@ -249,7 +243,7 @@ public final class ForwardedCommand extends Operation {
         if (!(candidates.nextDuplicate(event).asPlainPut() instanceof PutRequest duplicate)) {
             // The flag tells the proposer that another owner may have applied the write already.
             return context.proposer()
-                    .propose(request, !candidates.silent().isEmpty() || indeterminate != null, event, context);
+                    .propose(request, !candidates.silent().isEmpty() || failure.isIndeterminate(), event, context);
         }
 
         if (!request.key().isRecord()) {
@@ -316,7 +310,7 @@ public final class ForwardedCommand extends Operation {
             }
         } else if (reply instanceof Message.Outdated) {
             String detail = from + " has purged tombstones since the put began: try again";
-            refused(new PutOutcome.Failed(Failure.UNAVAILABLE, detail));
+            failure.refused(new PutOutcome.Failed(Failure.UNAVAILABLE, detail));
             failedAt(attempt, event);
         } else if (reply instanceof Message.Declined declining) {
             declinedAt(attempt, declining, event);
@@ -329,14 +323,13 @@ public final class ForwardedCommand extends Operation {
         switch (outcome) {
             case PutOutcome.Written written
             when hasChangedSites(attempt.node, event) -> {
-                mayHaveActed(attempt.node + " is no longer in this node's site");
+                failure.mayHaveActed(attempt.node + " is no longer in this node's site");
                 candidates.mayHaveActed();
                 failedAt(attempt, event);
             }
             case PutOutcome.Written written -> decide(written, attempt, event);
             case PutOutcome.Indeterminate unknown -> {
-                indeterminate = unknown;
-                candidates.mayHaveActed();
+                failure.unknown(unknown);
                 candidates.failed(attempt.node, unknown.detail());
                 failedOrLackedDocumentAt(attempt, event);
             }
@@ -345,7 +338,7 @@ public final class ForwardedCommand extends Operation {
             case PutOutcome.Failed failed
             when request.isStrong() && failed.failure().isSameEverywhere() -> decide(failed, attempt, event);
             case PutOutcome.Failed failed -> {
-                refused(attributed(failed, attempt.node));
+                failure.refusedBy(attempt.node, failed);
                 candidates.failed(attempt.node, failed.detail());
                 if (failed.failure() == Failure.UNAVAILABLE) {
                     failedOrLackedDocumentAt(attempt, event);
@@ -369,19 +362,6 @@ public final class ForwardedCommand extends Operation {
         candidates.declined(attempt.node);
         stopWaitingFor(attempt);
         tryNext(candidates.healthyOwnersFirst(ReplicaSelector.coordinators(request, event, context), event), event);
-    }
-
-    /** Names the candidate in its refusal, because the client would take "this node" for the one that it asked. */
-    private static PutOutcome.Failed attributed(PutOutcome.Failed failed, NodeId candidate) {
-        // A final refusal is about the request, and may quote the client's data.
-        return failed.failure().isFinal()
-                ? failed
-                : new PutOutcome.Failed(failed.failure(), failed.detail().replace("this node", candidate.toString()));
-    }
-
-    private void mayHaveActed(String why) {
-        indeterminate =
-                new PutOutcome.Indeterminate(1, request.needed(), why + "; retry with the same idempotency key");
     }
 
     private void decide(PutOutcome outcome, ForwardAttempt winner, EventContext event) {
@@ -434,7 +414,7 @@ public final class ForwardedCommand extends Operation {
     /** The candidate may get the put once more: after the other owners if it is slow, and otherwise at once. */
     private void declinedAt(ForwardAttempt attempt, Message.Declined reply, EventContext event) {
         if (reply.mayHaveActed()) {
-            mayHaveActed(attempt.node + " has handed the write back");
+            failure.mayHaveActed(attempt.node + " has handed the write back");
         }
         // The hedge is due, but the reply has arrived before its timer. Hedge first: if a second owner gets the put, it
         // need not go back to the candidate that was late.
@@ -457,10 +437,7 @@ public final class ForwardedCommand extends Operation {
     @Override
     public void undeliverable(NodeId to, EventContext event) {
         if (isUndecided() && candidates.attemptAt(to) instanceof ForwardAttempt attempt) {
-            // If one candidate has refused with a reason, and the next is unreachable, report the first reason.
-            if (refusal.equals(UNREACHABLE)) {
-                refusal = new PutOutcome.Failed(Failure.UNAVAILABLE, to + " can't be reached");
-            }
+            failure.unreachable(to);
             failedAt(attempt, event);
         }
     }
@@ -472,18 +449,6 @@ public final class ForwardedCommand extends Operation {
     private boolean hasChangedSites(NodeId coordinator, EventContext event) {
         Sites sites = event.cluster().sites();
         return request.quorum() == Quorum.LOCAL && sites.zones().containsKey(coordinator) && !sites.isNear(coordinator);
-    }
-
-    private void refused(PutOutcome.Failed failed) {
-        // A final refusal has ended the search, and a candidate that was silent now refuses too. Report the final one:
-        // the other might tell the client to try again in vain.
-        if (refusal.failure().isFinal()) {
-            return;
-        }
-        refusal = failed;
-        if (failed.failure().isFinal()) {
-            candidates.tryNoMore();
-        }
     }
 
     @Override
@@ -512,7 +477,7 @@ public final class ForwardedCommand extends Operation {
         if (event.nanos() < request.deadlineNanos()) {
             tryNext(event);
         } else if (candidates.silent().isEmpty()) {
-            answer(indeterminate == null ? refusal : indeterminate, event);
+            answer(failure.outcome(), event);
         }
     }
 
@@ -549,7 +514,7 @@ public final class ForwardedCommand extends Operation {
             endPause(event);
         } else if (event.nanos() >= request.deadlineNanos()) {
             event.out().count(MetricEvent.REQUEST_TIMED_OUT);
-            answerIndeterminate("no answer from " + candidates.silentNodes().toList() + " before the deadline", event);
+            giveUp(" before the deadline", event);
         } else if (event.nanos() >= retryNanos) {
             timedOut(event);
         } else {
@@ -576,10 +541,9 @@ public final class ForwardedCommand extends Operation {
         }
     }
 
-    private void answerIndeterminate(String why, EventContext event) {
+    private void giveUp(String why, EventContext event) {
         event.out().count(MetricEvent.PUT_INDETERMINATE);
-        String detail = why + "; retry with the same idempotency key";
-        answer(new PutOutcome.Indeterminate(0, request.needed(), detail), event);
+        answer(failure.unanswered(why), event);
     }
 
     private void answer(PutOutcome outcome, EventContext event) {
