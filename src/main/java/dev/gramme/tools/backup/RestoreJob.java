@@ -15,6 +15,7 @@ import dev.gramme.tools.rest.RestClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -143,8 +144,9 @@ public final class RestoreJob {
         RestoreWarnings.of(backup, plan, target, leavesOutAccessKeys)
                 .forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
         if (!isInPlace || settings.returnDeleted()) {
-            System.err.println("gramme: this restore can bring back data that was erased after "
-                    + manifest.content().began() + ". Erase it again afterwards");
+            Instant began = Instant.parse(manifest.content().began()).truncatedTo(ChronoUnit.SECONDS);
+            System.err.println("gramme: this restore can bring back data that was erased after " + began
+                    + ". Erase it again afterwards");
         }
         buckets.setProperties(
                 bucket -> isCopy || contents.declares(bucket), scope.part().isEmpty());
