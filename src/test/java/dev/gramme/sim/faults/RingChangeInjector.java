@@ -222,7 +222,7 @@ public final class RingChangeInjector {
         }
     }
 
-    /** Destroys a node that has left the ring as soon as it holds no data, as the manual tells operators to do. */
+    /** Destroys a node that has left the ring as soon as its status would say that it can be stopped. */
     private void destroyWhenEmpty(SimNode leaver) {
         timeline.after(Timeline.SECOND, () -> {
             NodeProcess process = leaver.process();
@@ -230,7 +230,8 @@ public final class RingChangeInjector {
                     && process.topology().settled().version() > 1
                     && !isMember(leaver.id())
                     && leaver.disk().durable().isEmpty()
-                    && leaver.disk().visible().isEmpty()) {
+                    && leaver.disk().visible().isEmpty()
+                    && process.changesLagMillis() == 0) {
                 cluster.pool().destroy(leaver);
             } else if (!cluster.pool().isDestroyed(leaver.id())) {
                 destroyWhenEmpty(leaver);
