@@ -13,9 +13,6 @@ public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
     public static final String NOT_CONFIRMED =
             "the other members have not confirmed this node's clock yet: try again, or use another node";
 
-    /** The {@link #confirmedMillis} of a node whose clock is not confirmed. */
-    public static final long UNCONFIRMED_MILLIS = 1;
-
     /** How far a node may rely on its time of day. */
     public enum Trust {
         /** The clock is not set, or its first check is in flight. Writes that depend on their time are refused. */
@@ -44,6 +41,6 @@ public record Now(long nanos, long wallMillis, long latestMillis, Trust trust) {
      * values, so until it is confirmed, this is the first millisecond of 1970, by which nothing is due.
      */
     public long confirmedMillis() {
-        return isConfirmed() ? wallMillis : UNCONFIRMED_MILLIS;
+        return isConfirmed() ? wallMillis : 1;
     }
 }

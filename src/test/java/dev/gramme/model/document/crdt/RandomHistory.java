@@ -57,10 +57,11 @@ final class RandomHistory {
     private final Map<Replica, Set<ReferenceDocument.Change>> held = new HashMap<>();
     private final List<Read> reads = new ArrayList<>();
     private final List<Sent> sent = new ArrayList<>();
-    private final List<ReferenceDocument.Change> changes = new ArrayList<>();
+    private final ForgottenAttempts forgotten = new ForgottenAttempts();
     private final List<String> operations = new ArrayList<>();
     private final StringBuilder story = new StringBuilder();
     private final boolean retries;
+    private final boolean resends;
     private final boolean expires;
     private boolean hasLateExpiry;
     private Ending ending = Ending.EQUAL;
@@ -69,11 +70,13 @@ final class RandomHistory {
         this.random = new SplittableRandom(seed);
         this.model = model;
         this.retries = random.nextBoolean();
+        this.resends = random.nextBoolean();
         this.expires = random.nextInt(3) == 0;
         RetryWindow window = random.nextInt(3) == 0 ? Replica.remembering(random.nextInt(1, 6)) : RetryWindow.DEFAULT;
         for (int i = random.nextInt(2, 5); i > 0; i--) {
             Replica replica = new Replica(random.nextLong(), clock);
             replica.window = window;
+            replica.writesOtherKeys = random.nextBoolean();
             replicas.add(replica);
             held.put(replica, new HashSet<>());
         }
@@ -98,13 +101,17 @@ final class RandomHistory {
         } else if (dice < 7) {
             reads.add(read(at));
         } else if (dice < 9 && retries && !sent.isEmpty()) {
-            send(at, sent.get(Math.max(0, sent.size() - random.nextInt(1, 4))));
+            send(at, sent.get(Math.max(0, sent.size() - random.nextInt(1, 4))), resends);
         } else if (dice < 10 && expires) {
             clock.wallMillis += 10;
             check(at);
         } else {
             sent.add(dice < 14 ? whole(at, /* isDelete= */ random.nextInt(6) == 0) : patch());
-            send(at, sent.getLast());
+            boolean isResent = resends && random.nextInt(4) == 0;
+            send(at, sent.getLast(), isResent);
+            if (isResent) {
+                send(pick(replicas), sent.getLast(), /* isResent= */ true);
+            }
         }
     }
 
@@ -196,7 +203,8 @@ final class RandomHistory {
                 null);
     }
 
-    private void send(Replica at, Sent one) {
+    /** @param isResent whether the key remembers the attempt, as it does if a node has sent it to two coordinators */
+    private void send(Replica at, Sent one, boolean isResent) {
         Request asked = one.request;
         Read read = one.read != null ? one.read : asked.method().equals("PATCH") ? NOTHING : read(at);
         boolean isPut = asked.method().equals("PUT");
@@ -206,10 +214,11 @@ final class RandomHistory {
                 .append(" at ")
                 .append(clock.wallMillis + 1)
                 .append(": ")
+                .append(isResent ? "resent " : "")
                 .append(asked);
         story.append(asked.method().equals("PATCH") ? "" : " after " + read.json + " of " + keysOf(read.changes));
         try {
-            if (!at.change(one.action, context, false)) {
+            if (!(isResent ? at.resend(one.action, context) : at.change(one.action, context, false))) {
                 return;
             }
         } catch (RefusedChangeException refusal) {
@@ -231,7 +240,7 @@ final class RandomHistory {
         }
         seen.retainAll(held.get(at));
         ReferenceDocument.Change change = model.change(request, at.lastStamp, clock.wallMillis, seen, held.get(at));
-        changes.add(change);
+        forgotten.add(change, isResent, at.document());
         held.get(at).add(change);
         if (isPut) {
             seen.add(change);
@@ -282,20 +291,11 @@ final class RandomHistory {
         ReferenceDocument.Reading expected = model.read(held.get(at), clock.wallMillis);
         if (!shown.equals(expected) && ending == Ending.EQUAL) {
             boolean isExpiry = hasLateExpiry && model.allowsForLateExpiry(shown, held.get(at), clock.wallMillis);
-            if (!isExpiry && !hasForgottenRetry(at)) {
+            if (!isExpiry && !forgotten.excusesDifference()) {
                 throw new AssertionError(story + "\nbut the model shows " + expected + " instead of " + shown);
             }
             ending = isExpiry ? Ending.EXPIRY_FORGOTTEN : Ending.RETRY_FORGOTTEN;
         }
-    }
-
-    private boolean hasForgottenRetry(Replica at) {
-        List<String> keys = keysOf(changes);
-        return at.state.siblings().stream()
-                .map(sibling -> DocumentCodec.decode(sibling.content().value()).forgotten)
-                .anyMatch(forgotten -> changes.stream()
-                        .anyMatch(change -> forgotten.covers(change.stamp().dot())
-                                && Collections.frequency(keys, change.request().key()) > 1));
     }
 
     private static List<String> keysOf(Collection<ReferenceDocument.Change> some) {

@@ -117,7 +117,8 @@ final class Replica {
         long leadMillis = HybridLogicalClock.millis(time) - clock.wallMillis;
         List<WritableDocument.Asked> asked =
                 List.of(new WritableDocument.Asked(dot, action, read.unexpired(), hasTtl, false, leadMillis));
-        long confirmedMillis = hasConfirmedTime ? clock.wallMillis : Now.UNCONFIRMED_MILLIS;
+        Now.Trust trust = hasConfirmedTime ? Now.Trust.CONFIRMED : Now.Trust.UNCONFIRMED;
+        long confirmedMillis = new Now(/* nanos= */ 0, clock.wallMillis, clock.wallMillis, trust).confirmedMillis();
         Content content =
                 before.with(asked, seen, time, window, confirmedMillis).content();
         state = state.put(replaced, new Version(dot, time, content));
@@ -128,8 +129,14 @@ final class Replica {
 
     /** Applies a change that a node has sent to a second coordinator. */
     void resend(Action action) {
-        change(action, ClientContext.NONE, false);
+        resend(action, ClientContext.NONE);
+    }
+
+    /** Returns false if this replica knows another attempt. */
+    boolean resend(Action action, ClientContext read) {
+        boolean isNew = change(action, read, false);
         state = state.rememberingResent(List.of(DocumentState.of(state).entryOf(action)));
+        return isNew;
     }
 
     /** Leaves only the receipts of the changes. */
