@@ -7,6 +7,7 @@ import dev.gramme.cli.Terminal.Run;
 import dev.gramme.model.ring.Key;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +47,7 @@ class RestoreOfErasedDataTest {
         Run run = restore(flags);
 
         String warning = "can bring back data that was erased after "
-                + manifest.content().began();
+                + Instant.parse(manifest.content().began()).truncatedTo(ChronoUnit.SECONDS);
         assertThat(run.err().contains(warning)).as(run.err()).isEqualTo(warns);
     }
 
