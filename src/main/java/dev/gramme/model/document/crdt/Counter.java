@@ -77,11 +77,12 @@ record Counter(List<Run> runs) {
                         && dot.counter() <= run.to().counter());
     }
 
-    /** Returns the same increments, with a run that ends at this point. */
-    Counter dividedAt(long actor, Run.Point point) {
+    /** Returns the same increments, with a run that ends at this point, unless the context has all of that run. */
+    Counter dividedAt(long actor, Run.Point point, CausalContext seen) {
         return new Counter(runs.stream()
-                .flatMap(run ->
-                        run.isDividedBy(actor, point) ? Stream.of(run.upTo(point), run.after(point)) : Stream.of(run))
+                .flatMap(run -> run.isDividedBy(actor, point) && !seen.covers(run.lastDot())
+                        ? Stream.of(run.upTo(point), run.after(point))
+                        : Stream.of(run))
                 .toList());
     }
 

@@ -39,10 +39,10 @@ final class Cuts {
     }
 
     /** Takes over the cuts of changes that leave the journal, the oldest first. */
-    void addAll(List<Entry> forgotten) {
+    void addAll(List<Entry> forgotten, Attempts attempts) {
         Map<Long, CausalContext> seenByActor = new HashMap<>();
         for (Entry entry : forgotten) {
-            entry.cuts()
+            entry.cuts(attempts)
                     .forEach(run -> add(
                             new Cut(run.path(), run.value().actor(), run.value().to(), entry.dot())));
             seenByActor.put(entry.dot().actor(), entry.seen().withDot(entry.dot()));

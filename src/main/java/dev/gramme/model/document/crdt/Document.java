@@ -264,7 +264,7 @@ final class Document {
             forgottenTime = Math.max(forgottenTime, entry.stamp().time());
             entry.edit().increments().forEach(pastIncrements::add);
         }
-        cuts.addAll(entries);
+        cuts.addAll(entries, attempts);
         attempts.dropOld(forgotten);
     }
 

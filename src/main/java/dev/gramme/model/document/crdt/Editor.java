@@ -44,17 +44,19 @@ final class Editor {
     private final Stamp stamp;
     private final Use use;
     private final Attempts attempts;
+    private final Map<String, Long> latestPast;
     private final Edit edit = Edit.empty();
     private final Set<At<Kind>> marks = new HashSet<>();
     private final Map<String, Set<Long>> discarded = new HashMap<>();
 
     /** @param root the document as the change has seen it */
-    Editor(Field root, Stamp stamp, Use use, Attempts attempts) {
+    Editor(Field root, Stamp stamp, Use use, Document document) {
         this.root = root;
         this.fields = PathCache.of(root);
         this.stamp = stamp;
         this.use = use;
-        this.attempts = attempts;
+        this.attempts = document.attempts;
+        this.latestPast = document.pastIncrements.latestOf(stamp.dot().actor());
     }
 
     /** @throws RefusedChangeException if the document does not allow the change */
@@ -249,7 +251,8 @@ final class Editor {
         Run last = field.counter.lastOf(dot.actor());
         Run.Point from = last == null ? new Run.Point(dot.counter() - 1, BigDecimal.ZERO) : last.to();
         // The actor's latest increment may be missing from its run, because it was a retry. Keep the gap open.
-        if (last != null && attempts.hasAnyAfter(last.lastDot())) {
+        if (last != null
+                && (attempts.hasAnyAfter(last.lastDot()) || latestPast.getOrDefault(path, 0L) > from.counter())) {
             from = new Run.Point(dot.counter() - 1, from.total());
         }
         enter(path);

@@ -42,9 +42,10 @@ record Entry(Receipt receipt, CausalContext seen, Lifetime.Request expiry, Edit 
     }
 
     /** Returns, for each run that the change has seen and removed, the total up to which it did. */
-    Stream<At<Run>> cuts() {
+    Stream<At<Run>> cuts(Attempts attempts) {
+        CausalContext all = undo.runs.isEmpty() ? seen : attempts.completing(seen);
         return undo.runs.stream()
                 .filter(run -> run.value().to().counter()
-                        <= seen.contiguousCounterOf(run.value().actor()));
+                        <= all.contiguousCounterOf(run.value().actor()));
     }
 }

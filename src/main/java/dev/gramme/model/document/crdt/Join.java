@@ -5,8 +5,11 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -83,14 +86,17 @@ record Join(Document one, Document other) {
             Field field = fields.at(increment.path());
             field.counter = field.counter.minus(increment.value());
         }
+        SequencedMap<At<Long>, Run.Point> ends = new LinkedHashMap<>();
         for (At<Run> increment : side.pastIncrements.all()) {
             Run run = increment.value();
-            if (run.from().counter() <= seenByOther.contiguousCounterOf(run.actor())
-                    && !seenByOther.covers(run.lastDot())) {
-                Field field = fields.at(increment.path());
-                field.counter = field.counter.dividedAt(run.actor(), run.from());
-            }
+            run.endUpTo(seenByOther.contiguousCounterOf(run.actor()))
+                    .ifPresent(end -> ends.merge(
+                            new At<>(increment.path(), run.actor()), end, BinaryOperator.maxBy(Run.Point.ORDER)));
         }
+        ends.forEach((actor, end) -> {
+            Field field = fields.at(actor.path());
+            field.counter = field.counter.dividedAt(actor.value(), end, seenByOther);
+        });
     }
 
     private void join(Field own, Field theirs) {

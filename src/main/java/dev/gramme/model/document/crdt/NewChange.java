@@ -92,6 +92,6 @@ record NewChange(
     }
 
     private Editor editor(Field root) {
-        return new Editor(root, stamp, asked.isItem() ? Editor.Use.ITEM : Editor.Use.DOCUMENT, document.attempts);
+        return new Editor(root, stamp, asked.isItem() ? Editor.Use.ITEM : Editor.Use.DOCUMENT, document);
     }
 }

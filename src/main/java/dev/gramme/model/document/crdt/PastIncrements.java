@@ -4,6 +4,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -29,6 +30,14 @@ final class PastIncrements {
 
     void add(At<Run> increment) {
         increments.add(increment);
+    }
+
+    /** Returns the counter of an actor's latest one, by path. */
+    Map<String, Long> latestOf(long actor) {
+        return increments.stream()
+                .filter(increment -> increment.value().actor() == actor)
+                .collect(Collectors.toMap(
+                        At::path, increment -> increment.value().to().counter(), Math::max));
     }
 
     /** Drops those whose changes have no receipts any more, unless they are among these attempts of resent changes. */

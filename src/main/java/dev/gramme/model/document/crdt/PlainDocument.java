@@ -63,7 +63,7 @@ public final class PlainDocument {
     private static Edit apply(Document document, Change change) {
         long number = document.latestTime + 1;
         Stamp stamp = new Stamp(new Dot(1, number), number);
-        Edit edit = new Editor(document.root, stamp, Editor.Use.PLAIN, document.attempts).editOf(change);
+        Edit edit = new Editor(document.root, stamp, Editor.Use.PLAIN, document).editOf(change);
         Lifetime.Request expiry = new Lifetime.Request(ExpiryRule.KEEP, Lifetime.NEVER, 0, Lifetime.NEVER);
         document.apply(
                 new Entry(new Receipt(0, (short) 0, stamp), document.context, expiry, edit, Entry.Undo.NONE),

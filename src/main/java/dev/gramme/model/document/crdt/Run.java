@@ -4,6 +4,7 @@ import dev.gramme.model.document.Numbers;
 import dev.gramme.model.version.Dot;
 import java.math.BigDecimal;
 import java.util.Comparator;
+import java.util.Optional;
 
 /**
  * Consecutive increments of one number by one actor, as an interval of that actor's running total. A hot counter thus
@@ -18,6 +19,8 @@ record Run(long actor, Point from, Point to) {
 
     /** An actor's total after the change whose dot has this counter. */
     record Point(long counter, BigDecimal total) {
+        static final Comparator<Point> ORDER = Comparator.comparingLong(Point::counter);
+
         Point {
             total = Numbers.normal(total);
         }
@@ -38,6 +41,11 @@ record Run(long actor, Point from, Point to) {
     /** Whether the point lies between the first increment and the last. */
     boolean isDividedBy(long otherActor, Point point) {
         return actor == otherActor && from.counter < point.counter && point.counter < to.counter;
+    }
+
+    /** Returns the later of the two ends that are not beyond a counter. */
+    Optional<Point> endUpTo(long counter) {
+        return Optional.of(to.counter <= counter ? to : from).filter(end -> end.counter <= counter);
     }
 
     Run after(Point point) {

@@ -2,19 +2,18 @@ package dev.gramme.model.document.crdt;
 
 import dev.gramme.model.version.CausalContext;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Removes the increments that one change has seen from the fields that it removes or replaces. A run may have further
- * ones, which were concurrent, and then the journal tells where to divide it.
+ * ones, which were concurrent, and is then divided at the latest known total that the change has seen.
  *
  * @param seen with all attempts of the changes that it has seen
  */
 record SeenIncrements(Document document, Entry entry, CausalContext seen) {
-    /** Returns false if a run has stayed whole because the place to divide it is forgotten. */
+    /** Returns false if seen increments may have stayed, because the place to divide their run is forgotten. */
     boolean remove(List<At<Run>> removed) {
         List<At<Field>> counters = new ArrayList<>(0);
         PathCache<Field> fields = PathCache.of(document.root);
@@ -53,36 +52,32 @@ record SeenIncrements(Document document, Entry entry, CausalContext seen) {
         if (seen.counterOf(run.actor()) <= run.from().counter()) {
             return true;
         }
-        List<Run> later = incrementsAfter(counter, path, run);
+        List<Run> known = Stream.concat(incrementsAfter(counter, path, run).stream(), forgottenIn(path, run))
+                .toList();
         // Beyond its vector, the change has seen those of which it has seen another attempt.
-        Stream.concat(
-                        later.stream(),
-                        forgottenIn(path, run)
-                                .filter(increment -> increment.to().counter() > counter))
-                .filter(increment -> seen.covers(increment.lastDot()))
+        known.stream()
+                .filter(increment -> increment.to().counter() > counter && seen.covers(increment.lastDot()))
                 .forEach(pieces::add);
         if (counter <= run.from().counter()) {
             return true;
         }
-        boolean isRemembered = !later.isEmpty()
-                && (document.forgotten.contiguousCounterOf(run.actor()) <= counter
-                        || later.getLast().from().counter() <= counter);
-        if (!isRemembered) {
-            // Other attempts have extended the vector beyond what the change itself has removed.
-            forgottenIn(path, run)
-                    .filter(increment ->
-                            increment.to().counter() <= counter && !entry.seen().covers(increment.lastDot()))
-                    .forEach(pieces::add);
-        }
         // Without the journal, the change itself may tell, by what it has removed at the replica that it comes from.
-        Optional<Run.Point> point = isRemembered
-                ? Optional.of(later.getLast().from())
-                : entry.cuts()
-                        .filter(cut -> cut.path().equals(path) && cut.value().actor() == run.actor())
-                        .map(cut -> cut.value().to())
-                        .max(Comparator.comparingLong(Run.Point::counter));
-        point.filter(upTo -> run.isDividedBy(run.actor(), upTo)).ifPresent(upTo -> pieces.add(run.upTo(upTo)));
-        return point.isPresent();
+        List<Run> cuts = entry.cuts(document.attempts)
+                .filter(cut -> cut.path().equals(path) && cut.value().actor() == run.actor())
+                .map(At::value)
+                .toList();
+        Optional<Run.Point> beforeUnseen = known.stream()
+                .filter(each ->
+                        each.from().counter() <= counter && counter < each.to().counter())
+                .map(Run::from)
+                .findFirst();
+        beforeUnseen
+                .or(() -> Stream.concat(known.stream(), cuts.stream())
+                        .flatMap(each -> each.endUpTo(counter).stream())
+                        .max(Run.Point.ORDER))
+                .filter(point -> run.isDividedBy(run.actor(), point))
+                .ifPresent(point -> pieces.add(run.upTo(point)));
+        return beforeUnseen.isPresent() || !cuts.isEmpty();
     }
 
     /** Returns the remembered increments of a run after a counter, the latest first. */

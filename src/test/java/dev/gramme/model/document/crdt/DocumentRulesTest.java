@@ -401,6 +401,72 @@ class DocumentRulesTest {
         assertBothShow("{'n':300}");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_removal_that_has_met_a_resent_twin_still_tells_where_to_divide_a_forgotten_run(boolean isForgotten) {
+        two.window = Replica.remembering(2);
+        two.writesOtherKeys = false;
+        two.change(increment(10, ""), ClientContext.NONE, false);
+        sync();
+        two.resend(increment(1, "resent"));
+        one.change(increment(1, "resent"), ClientContext.NONE, false);
+        one.patch("{'remove':['/n']}");
+        one.receive(two);
+        one.patch("{'set':{'/a':1}}");
+        if (isForgotten) {
+            one.forgetAll();
+        }
+        for (int i = 0; i < 4; i++) {
+            two.change(increment(100, ""), ClientContext.NONE, false);
+        }
+
+        assertBothShow("{'a':1,'n':400}");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void a_forgotten_resent_increment_does_not_count_if_the_other_side_has_passed_it_over(
+            boolean isRemoved, boolean isForgotten) {
+        two.window = Replica.remembering(2);
+        two.change(increment(10, ""), ClientContext.NONE, false);
+        one.change(increment(1, "resent"), ClientContext.NONE, false);
+        two.resend(increment(1, "resent"));
+        one.receive(two);
+        one.patch(isRemoved ? "{'remove':['/n']}" : "{'remove':['/other']}");
+        if (isForgotten) {
+            one.forgetAll();
+        }
+        for (int i = 0; i < 4; i++) {
+            two.change(increment(100, ""), ClientContext.NONE, false);
+        }
+
+        assertBothShow(isRemoved ? "{'n':400}" : "{'n':411}");
+    }
+
+    @Test
+    void an_increment_that_was_passed_over_divides_no_run_after_its_twin_is_forgotten() {
+        Replica three = new Replica(3, clock);
+        two.writesOtherKeys = false;
+        one.change(increment(1, "retried"), ClientContext.NONE, false);
+        two.change(increment(10, ""), ClientContext.NONE, false);
+        two.change(increment(1, "retried"), ClientContext.NONE, false);
+        sync();
+        for (int i = 0; i < 33; i++) {
+            Action other = Change.patch(Replica.utf8("{'set':{'/a':1}}")).asPatch(Bytes.utf8("other" + i));
+            one.change(other, ClientContext.NONE, false);
+            three.change(other, ClientContext.NONE, false);
+        }
+        one.receive(three);
+        two.receive(one);
+        two.patch("{'set':{'/a':1}}");
+        two.forgetAll();
+        two.change(increment(100, ""), ClientContext.NONE, false);
+        two.forgetAll();
+        one.patch("{'remove':['/n']}");
+
+        assertBothShow("{'a':1,'n':100}");
+    }
+
     @Test
     void the_attempt_that_counts_is_removed_by_a_replica_that_has_seen_only_the_resent_one() {
         Replica three = new Replica(3, clock);

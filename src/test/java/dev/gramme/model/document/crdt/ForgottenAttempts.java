@@ -12,7 +12,7 @@ import java.util.Set;
 
 /**
  * Decides whether the replicas of a {@link RandomHistory} have forgotten too much to let just the earliest attempt of
- * each change act. The key remembers a resent attempt, so it must still act once after one side has forgotten it.
+ * each change act. The key remembers a resent attempt, so an increment counts once although one side has forgotten it.
  */
 final class ForgottenAttempts {
     private record Written(CausalContext context, CausalContext forgotten) {}
@@ -34,9 +34,12 @@ final class ForgottenAttempts {
         versions.add(new Written(after.context, after.forgotten));
     }
 
-    boolean excusesDifference() {
+    /** @param hasRightFields whether only the expiry is wrong, or whether an empty document exists */
+    boolean excusesDifference(boolean hasRightFields) {
         return attemptsByKey.values().stream()
-                .anyMatch(attempts -> attempts.size() > 1 && (mayActTwice(attempts) || mayActOtherwise(attempts)));
+                .filter(attempts -> attempts.size() > 1)
+                .anyMatch(attempts -> mayActTwice(attempts)
+                        || (mayActOtherwise(attempts) && (hasRightFields || !isIncrement(attempts.getFirst()))));
     }
 
     private boolean mayActTwice(List<Change> attempts) {
@@ -47,14 +50,15 @@ final class ForgottenAttempts {
     }
 
     /**
-     * A later attempt can't be undone any more, so it acts in place of the earliest. That shows if its coordinator had
-     * seen other changes, unless it is an increment.
+     * A later attempt can't be undone any more, so it acts in place of the earliest. It has another time, and may have
+     * seen other changes.
      */
     private boolean mayActOtherwise(List<Change> attempts) {
-        Change earliest = attempts.getFirst();
-        return !earliest.request().body().startsWith("{\"increment\"")
-                && forgottenApart(attempts).stream()
-                        .anyMatch(later -> !later.seen().equals(earliest.seen()));
+        return forgottenApart(attempts).stream().anyMatch(attempt -> !attempt.equals(attempts.getFirst()));
+    }
+
+    private static boolean isIncrement(Change change) {
+        return change.request().body().startsWith("{\"increment\"");
     }
 
     /** Returns the attempts that some version has forgotten before it had met all the others. */

@@ -63,6 +63,9 @@ final class RandomHistory {
     private final boolean retries;
     private final boolean resends;
     private final boolean expires;
+    /** Whether most requests increment or remove one counter, so that its runs grow long and are divided. */
+    private final boolean counts;
+
     private boolean hasLateExpiry;
     private Ending ending = Ending.EQUAL;
 
@@ -73,6 +76,7 @@ final class RandomHistory {
         this.resends = random.nextBoolean();
         this.expires = random.nextInt(3) == 0;
         RetryWindow window = random.nextInt(3) == 0 ? Replica.remembering(random.nextInt(1, 6)) : RetryWindow.DEFAULT;
+        this.counts = random.nextInt(4) == 0;
         for (int i = random.nextInt(2, 5); i > 0; i--) {
             Replica replica = new Replica(random.nextLong(), clock);
             replica.window = window;
@@ -106,7 +110,8 @@ final class RandomHistory {
             clock.wallMillis += 10;
             check(at);
         } else {
-            sent.add(dice < 14 ? whole(at, /* isDelete= */ random.nextInt(6) == 0) : patch());
+            boolean isWhole = counts ? dice == 10 : dice < 14;
+            sent.add(isWhole ? whole(at, /* isDelete= */ random.nextInt(6) == 0) : patch());
             boolean isResent = resends && random.nextInt(4) == 0;
             send(at, sent.getLast(), isResent);
             if (isResent) {
@@ -181,8 +186,8 @@ final class RandomHistory {
     }
 
     private Sent patch() {
-        String name = pick(operations);
-        String path = name.equals("increment") && random.nextBoolean() ? "/n" : pick(PATHS);
+        String name = pick(counts ? List.of("increment", "increment", "increment", "remove") : operations);
+        String path = counts || (name.equals("increment") && random.nextBoolean()) ? "/n" : pick(PATHS);
         Object operand = switch (name) {
             case "remove" -> List.of(path);
             case "set" -> Map.of(path, path.equals("/n") ? random.nextInt(5) : someJson(1));
@@ -290,12 +295,21 @@ final class RandomHistory {
         story.append(" -> ").append(shown.json());
         ReferenceDocument.Reading expected = model.read(held.get(at), clock.wallMillis);
         if (!shown.equals(expected) && ending == Ending.EQUAL) {
-            boolean isExpiry = hasLateExpiry && model.allowsForLateExpiry(shown, held.get(at), clock.wallMillis);
-            if (!isExpiry && !forgotten.excusesDifference()) {
+            boolean hasSameJson = shown.json().equals(expected.json());
+            // A side that has deleted the document no longer knows how it had renewed it.
+            boolean hasDelete = held.get(at).stream()
+                    .anyMatch(change -> change.request().method().equals("DELETE"));
+            boolean isExpiry = hasLateExpiry
+                    && ((hasDelete && hasSameJson) || model.allowsForLateExpiry(shown, held.get(at), clock.wallMillis));
+            if (!isExpiry && !forgotten.excusesDifference(fieldsOf(shown).equals(fieldsOf(expected)))) {
                 throw new AssertionError(story + "\nbut the model shows " + expected + " instead of " + shown);
             }
             ending = isExpiry ? Ending.EXPIRY_FORGOTTEN : Ending.RETRY_FORGOTTEN;
         }
+    }
+
+    private static Object fieldsOf(ReferenceDocument.Reading reading) {
+        return reading.json().equals(ReferenceDocument.ABSENT) ? Map.of() : reading.json();
     }
 
     private static List<String> keysOf(Collection<ReferenceDocument.Change> some) {

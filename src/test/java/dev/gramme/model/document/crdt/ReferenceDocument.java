@@ -126,7 +126,7 @@ public final class ReferenceDocument {
     /**
      * Whether a replica may show this because it could not put an expiry in order with forgotten changes. Unless the
      * document has really expired, here or on one side, it must have the exact JSON. It may then last longer, as some
-     * change has asked, and ignore a renewal that has found nothing, or whose side has deleted the document since.
+     * change has asked, and ignore a renewal that has found nothing.
      */
     public boolean allowsForLateExpiry(Reading shown, Collection<Change> changes, long wallMillis) {
         State exact = stateOf(changes);
@@ -134,25 +134,10 @@ public final class ReferenceDocument {
                 || changes.stream().anyMatch(one -> one.followsExpiry || hasRunOut(one, changes, wallMillis))) {
             return true;
         }
-        List<Change> effective = changes.stream().filter(one -> !one.isInVain).toList();
-        List<Change> undeleted =
-                effective.stream().filter(one -> !isDeletedApart(one, changes)).toList();
-        long earliest = Math.min(exact.deadline, Math.min(stateOf(effective).deadline, stateOf(undeleted).deadline));
+        State effective = stateOf(changes.stream().filter(one -> !one.isInVain).toList());
         return shown.json.equals(shown(exact.parts, List.of()))
-                && shown.deadline >= earliest
+                && shown.deadline >= Math.min(exact.deadline, effective.deadline)
                 && changes.stream().anyMatch(one -> one.request.askedMillis == shown.deadline);
-    }
-
-    /** Whether a DELETE has seen the change, and also each later write that has seen it. */
-    private static boolean isDeletedApart(Change change, Collection<Change> changes) {
-        List<Change> deletes = changes.stream()
-                .filter(one -> one.request.method.equals("DELETE") && one.seen.contains(change))
-                .toList();
-        return !deletes.isEmpty()
-                && changes.stream()
-                        .filter(one ->
-                                one.seen.contains(change) && one.steps.stream().anyMatch(Write.class::isInstance))
-                        .allMatch(write -> deletes.stream().anyMatch(delete -> delete.seen.contains(write)));
     }
 
     /** Whether the expiry that a change has named has passed, and no change that has seen it has named a later one. */
