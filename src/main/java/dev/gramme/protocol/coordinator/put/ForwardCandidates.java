@@ -222,8 +222,10 @@ final class ForwardCandidates {
     /**
      * Leaves the large document that a change has read out of the command, if the first candidate is an owner, which
      * normally has it. An owner that is behind refuses, and the next candidate gets the whole document. The records of
-     * a batch are always sent whole, because the owner might refuse only some of them. Neither test for the first
-     * candidate suffices alone: one that declines is removed from {@link #tried}, and a try at this node sends nothing.
+     * a batch are always sent whole, because the owner might refuse only some of them. So is a read that lacks what the
+     * client has seen: only this owner may have that, and the next one would then tell the client to read again.
+     * Neither test for the first candidate suffices alone: one that declines is removed from {@link #tried}, and a try
+     * at this node sends nothing.
      */
     private KeyCommand outlinedFor(NodeId candidate, KeyCommand command, ClusterView view) {
         return command instanceof PutCommand change
@@ -231,6 +233,7 @@ final class ForwardCandidates {
                         && StateDeltas.isLarge(read.state())
                         && read.state().siblings().stream()
                                 .allMatch(one -> one.content().isOfDocument())
+                        && read.state().context().covers(change.seen())
                         && !hasSent
                         && tried.isEmpty()
                         && !context.bundleSizes().mayBeInBatch(request.key())

@@ -144,6 +144,25 @@ class DocumentDeltasTest {
     }
 
     @Test
+    void the_only_owner_that_has_what_the_client_of_a_put_has_read_gets_the_whole_read_at_once() {
+        four.refused = flight -> true;
+        four.send(first, patch(KEY, ONE_MORE).withOptions(RequestOptions.STRICT.withW(1)));
+        CausalContext seen = four.held(first, KEY).context();
+        four.refused = flight -> flight.to().equals(first);
+        four.send(last, patch(KEY, ONE_MORE).withOptions(RequestOptions.STRICT));
+        NodeId entry = four.nonOwner(KEY);
+        GetOutcome.Read read =
+                (GetOutcome.Read) four.gets.get(four.send(entry, new GetCommand(KEY, RequestOptions.STRICT)));
+        four.refused = flight -> false;
+        Action save = Change.put(Bytes.utf8("{\"n\":1}")).asPatch(Bytes.utf8("save"));
+
+        long put = four.send(entry, new PutCommand(KEY, seen, 0, save, RequestOptions.DEFAULT).withFound(read));
+
+        assertThat(four.puts.get(put)).isInstanceOf(PutOutcome.Written.class);
+        assertThat(MiniCluster.texts(four.get(last, KEY).visible())).containsExactly("{\"n\":2}");
+    }
+
+    @Test
     void a_fallback_gets_the_whole_state() {
         isLastCutOff = true;
         increment();
