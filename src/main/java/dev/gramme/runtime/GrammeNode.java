@@ -367,4 +367,9 @@ public class GrammeNode implements LocalNode {
     public long changesLagMillis() {
         return running().parts.loops.changesLagMillis();
     }
+
+    @Override
+    public long pendingUpdates() {
+        return running().parts.storage.outboxStore().count();
+    }
 }

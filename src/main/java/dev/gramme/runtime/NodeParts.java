@@ -219,7 +219,7 @@ final class NodeParts {
         storageWatch = new StorageWatch(dataDirectory, storage, antiEntropy, metrics, vertx);
         environment.onNewView(storageWatch::logRebuild);
         environment.onSnapshot(background::membersChanged);
-        observer = new PodObserver(settings.self(), dataDirectory, storage, control, loops, antiEntropy);
+        observer = new PodObserver(settings.self(), dataDirectory, storage, control, antiEntropy);
         following = Optional.ofNullable(settings.followed()).map(source -> new FollowLoop(source, observer, control));
         newKeyWatch = new NewKeyWatch(newKeys, control, vertx);
         membershipRecorder = new MembershipRecorder(settings, control::cluster, vertx);

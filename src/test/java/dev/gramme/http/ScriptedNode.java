@@ -283,6 +283,11 @@ public class ScriptedNode implements LocalNode, RingAdmin, AntiEntropy, ClusterL
     }
 
     @Override
+    public long pendingUpdates() {
+        return 0;
+    }
+
+    @Override
     public List<String> unavailableFiles() {
         return List.of();
     }

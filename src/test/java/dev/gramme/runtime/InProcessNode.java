@@ -85,6 +85,11 @@ public final class InProcessNode implements LocalNode, ServingNode, AutoCloseabl
         return node.parts.storage;
     }
 
+    /** Whether the node tells its control plane that it has nothing left to hand off. */
+    boolean reportsEmpty() {
+        return node.parts.observer.observeStorage(Long.MAX_VALUE).isEmpty();
+    }
+
     public void persist(List<Mutation> mutations) {
         LoopWrites.persist(node.parts.loops, storage(), mutations);
     }
@@ -221,6 +226,11 @@ public final class InProcessNode implements LocalNode, ServingNode, AutoCloseabl
     @Override
     public long changesLagMillis() {
         return node.parts.loops.changesLagMillis();
+    }
+
+    @Override
+    public long pendingUpdates() {
+        return storage().outboxStore().count();
     }
 
     @Override

@@ -64,6 +64,9 @@ public interface LocalNode {
      */
     long changesLagMillis();
 
+    /** The number of updates for indexes and change streams in this node's outbox, including those only on its disk. */
+    long pendingUpdates();
+
     /**
      * The state of a node for health checks.
      *

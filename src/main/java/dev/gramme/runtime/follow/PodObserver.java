@@ -10,7 +10,6 @@ import dev.gramme.protocol.controlplane.follow.WantedSize;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.RingAdmin;
-import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.storage.NodeStorage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,21 +32,13 @@ public final class PodObserver {
     private final Path dataDirectory;
     private final NodeStorage storage;
     private final RingAdmin ring;
-    private final DataLoops loops;
     private final AntiEntropy antiEntropy;
 
-    public PodObserver(
-            NodeId self,
-            Path dataDirectory,
-            NodeStorage storage,
-            RingAdmin ring,
-            DataLoops loops,
-            AntiEntropy antiEntropy) {
+    public PodObserver(NodeId self, Path dataDirectory, NodeStorage storage, RingAdmin ring, AntiEntropy antiEntropy) {
         this.self = self;
         this.dataDirectory = dataDirectory;
         this.storage = storage;
         this.ring = ring;
-        this.loops = loops;
         this.antiEntropy = antiEntropy;
     }
 
@@ -71,9 +62,11 @@ public final class PodObserver {
         return new ControlEvent.StorageObserved(isEmpty(), new Message.StorageReport(freeBytes, sizes, incomplete));
     }
 
-    /** Whether nothing is left to hand off: no keys, no hints, and no writes that a change stream still lacks. */
+    /** Whether nothing is left to hand off: no keys, no hints, and no updates for an index or a change stream. */
     private boolean isEmpty() {
-        return storage.storedBytes() == 0 && storage.hints().counts().isEmpty() && loops.changesLagMillis() == 0;
+        return storage.storedBytes() == 0
+                && storage.hints().counts().isEmpty()
+                && storage.outboxStore().count() == 0;
     }
 
     /** The wanted pods that this node does not see running. */

@@ -63,7 +63,7 @@ public final class Evictions {
         SimCluster cluster = node.cluster();
         DiskContents disk = node.disk().visible();
         int partitions = disk.partitionsWithStates().size();
-        boolean isEmpty = partitions == 0 && disk.hintCount() == 0 && process.changesLagMillis() == 0;
+        boolean isEmpty = partitions == 0 && disk.hintCount() == 0 && disk.pendingUpdateCount() == 0;
         BitSet incomplete = new BitSet();
         IntStream.range(0, cluster.partitions())
                 .filter(partition -> process.topology().settled().owns(node.id(), partition))

@@ -231,7 +231,7 @@ public final class RingChangeInjector {
                     && !isMember(leaver.id())
                     && leaver.disk().durable().isEmpty()
                     && leaver.disk().visible().isEmpty()
-                    && process.changesLagMillis() == 0) {
+                    && leaver.disk().visible().pendingUpdateCount() == 0) {
                 cluster.pool().destroy(leaver);
             } else if (!cluster.pool().isDestroyed(leaver.id())) {
                 destroyWhenEmpty(leaver);

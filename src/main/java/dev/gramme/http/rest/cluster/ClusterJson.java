@@ -62,7 +62,7 @@ final class ClusterJson {
                 cluster.clusterId(),
                 version(cluster.version()),
                 node.id().name(),
-                StatusSentence.of(node.id(), cluster, topology, node.hints(), node.changesLagMillis() > 0),
+                StatusSentence.of(node.id(), cluster, topology, node.hints(), node.pendingUpdates() > 0),
                 RingJson.head(topology.settled()),
                 ring.change() == null ? null : change(ring, ring.change()),
                 ring.waitingFor(),

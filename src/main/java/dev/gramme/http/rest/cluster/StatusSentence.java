@@ -13,8 +13,8 @@ import java.util.SortedMap;
  *
  * <p>The first cases compare the ring in force ({@code settled}) with the one after the change in progress, if any
  * ({@code latest}). A node in neither may be waiting for an operator to commit its join. Otherwise it must keep running
- * while it holds anything that others need or that it has yet to delete: hints, events for a change stream, or
- * partitions.
+ * while it holds anything that others need or that it has yet to delete: hints, updates for an index or a change
+ * stream, or partitions.
  */
 final class StatusSentence {
     private StatusSentence() {}
@@ -25,7 +25,7 @@ final class StatusSentence {
             ClusterSnapshot cluster,
             Topology topology,
             SortedMap<NodeId, Long> hints,
-            boolean hasUnpublishedChanges) {
+            boolean hasPendingUpdates) {
         if (topology.settled().version() == 0) {
             return self + " is looking for its cluster and has no ring yet";
         }
@@ -35,7 +35,7 @@ final class StatusSentence {
             return self + " is a member of ring " + topology.settled().version();
         }
         if (topology.latest().isEvicted(self)) {
-            return storedBytes(self, cluster) == 0 && hints.isEmpty() && !hasUnpublishedChanges
+            return storedBytes(self, cluster) == 0 && hints.isEmpty() && !hasPendingUpdates
                     ? self + " was evicted, and stores nothing any more: keep it running, so that it rejoins"
                     : self + " was evicted: keep it running, so that it hands off its data and rejoins";
         }
@@ -52,8 +52,9 @@ final class StatusSentence {
             return self + " is not a member, but holds hints for " + hints.keySet()
                     + ": do not stop it before they have received them";
         }
-        if (hasUnpublishedChanges) {
-            return self + " is not a member, but has changes for a stream: do not stop it before they are published";
+        if (hasPendingUpdates) {
+            return self + " is not a member, but has updates for an index or a stream:"
+                    + " do not stop it before they are delivered";
         }
         return storedBytes(self, cluster) == 0
                 ? self + " is not a member and stores nothing: it can be stopped"

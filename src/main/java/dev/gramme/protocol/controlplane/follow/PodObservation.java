@@ -10,8 +10,8 @@ package dev.gramme.protocol.controlplane.follow;
  *     afterwards tells a scale-down from a restart
  * @param isComplete whether it is in the ring, and is not rebuilding a lost disk. A rebuild needs all other owners, so
  *     they delay their restarts meanwhile, and no resize begins
- * @param isEmpty whether it has nothing left to hand off: no keys, no hints, and no writes that a change stream has yet
- *     to publish. A surplus pod must not stop before that, because nothing starts it again
+ * @param isEmpty whether it has nothing left to hand off: no keys, no hints, and no updates for an index or a change
+ *     stream. A surplus pod must not stop before that, because nothing starts it again
  * @param freeBytes the free space on its disk
  */
 public record PodObservation(

@@ -207,7 +207,7 @@ public final class SimStatefulSet {
         }
         DiskContents disk = node.disk().visible();
         int partitions = disk.partitionsWithStates().size();
-        boolean isEmpty = partitions == 0 && disk.hintCount() == 0 && process.changesLagMillis() == 0;
+        boolean isEmpty = partitions == 0 && disk.hintCount() == 0 && disk.pendingUpdateCount() == 0;
         process.post(new ControlEvent.StoredBytesChanged(partitions));
         process.post(new ControlEvent.PodObserved(new PodObservation(
                 size, terminatingSinceNanos.containsKey(node.id()), process.isReady(), isEmpty, Long.MAX_VALUE)));
