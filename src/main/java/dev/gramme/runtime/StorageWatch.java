@@ -81,7 +81,7 @@ final class StorageWatch implements AutoCloseable {
         rebuildLog.update(
                 antiEntropy.rebuild(),
                 antiEntropy.partitionsIncomplete(),
-                metrics.count(MetricEvent.PARTITION_MENDED),
+                metrics.count(MetricEvent.PARTITION_REBUILT),
                 System.nanoTime());
     }
 

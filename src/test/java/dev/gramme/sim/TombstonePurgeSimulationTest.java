@@ -32,20 +32,20 @@ class TombstonePurgeSimulationTest {
 
     @ParameterizedTest
     @CsvSource({
-        "tombstone purges, KEY_COLLECTED",
+        "tombstone purges, KEY_PURGED",
         "tombstone purges, OUTDATED_REFUSED",
-        "tombstone purges despite isolated nodes, KEY_COLLECTED",
+        "tombstone purges despite isolated nodes, KEY_PURGED",
         "a backup restored after tombstone purges, OUTDATED_REFUSED",
-        "tombstone purges despite rolled-back disks, KEY_COLLECTED",
-        "tombstone purges despite rolled-back disks - CRASH + 3 nodes, COLLECTION_UNKNOWN_HERE",
+        "tombstone purges despite rolled-back disks, KEY_PURGED",
+        "tombstone purges despite rolled-back disks - CRASH + 3 nodes, PURGE_MISSED",
         OLD_SNAPSHOT + ", OUTDATED_ANSWER_PASSED_OVER",
-        "tombstone purges despite restored disk images, KEY_COLLECTED",
-        "tombstone purges despite restored disk images, COLLECTION_UNKNOWN_HERE",
-        "values expire, KEY_COLLECTED",
+        "tombstone purges despite restored disk images, KEY_PURGED",
+        "tombstone purges despite restored disk images, PURGE_MISSED",
+        "values expire, KEY_PURGED",
         "values expire, VALUE_RECLAIMED",
-        "tombstone purges while nodes join and leave, KEY_COLLECTED",
-        "tombstone purges at high latency, KEY_COLLECTED",
-        "tombstone purges at high latency, RANGE_PULLED",
+        "tombstone purges while nodes join and leave, KEY_PURGED",
+        "tombstone purges at high latency, KEY_PURGED",
+        "tombstone purges at high latency, PARTITION_PULLED",
     })
     void some_seed_of_the_scenario_reaches_this_event(String scenario, MetricEvent metricEvent) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {

@@ -159,6 +159,11 @@ public record Top(
             @Schema(description = "Absent unless the request was traced.") @Nullable
             String traceId) {
 
+        /** Whether the client disconnected before the response. */
+        public boolean wasAbandoned() {
+            return status == 0;
+        }
+
         SlowRequest withoutKey() {
             return new SlowRequest(atMillis, node, operation, name.withoutKey(), status, millis, waits, traceId);
         }

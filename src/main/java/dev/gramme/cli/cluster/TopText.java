@@ -99,7 +99,7 @@ final class TopText {
                         "%tT",
                         Instant.ofEpochMilli(request.atMillis()).atZone(ZoneId.systemDefault())),
                 request.node(),
-                request.status() == 0 ? "none" : String.valueOf(request.status()),
+                request.wasAbandoned() ? "none" : String.valueOf(request.status()),
                 number(request.millis()) + " ms",
                 showsAll && request.traceId() != null ? waits + " (trace " + request.traceId() + ")" : waits);
     }

@@ -327,7 +327,7 @@ final class PartitionRebuild {
         rebuilds.remove(partition);
         incompletePartitions.markComplete(partition, rebuild.loss, rebuild.epoch);
         hasCompleted = true;
-        out.count(MetricEvent.PARTITION_MENDED);
+        out.count(MetricEvent.PARTITION_REBUILT);
     }
 
     /** Whether a rebuild has ended since the last call. */

@@ -82,7 +82,7 @@ public final class PeerRequestHandler {
             return;
         }
         if (readResult.incomplete()) {
-            out.count(MetricEvent.READ_OF_LACKING);
+            out.count(MetricEvent.READ_OF_INCOMPLETE);
         }
         // A known digest of 0 means that the coordinator has no state to compare.
         long digest = isKnown || message.knownDigest() == 0

@@ -59,7 +59,7 @@ final class MissedPurges {
         if (next != null) {
             lastPartition = next.getKey();
             if (journal.quarantine(lastPartition, next.getValue(), event)) {
-                event.out().count(MetricEvent.COLLECTION_UNKNOWN_HERE);
+                event.out().count(MetricEvent.PURGE_MISSED);
             } else {
                 remember(lastPartition, next.getValue(), event.nanosIn(RETRY_MILLIS));
             }

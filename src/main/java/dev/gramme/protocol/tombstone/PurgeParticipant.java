@@ -264,7 +264,7 @@ final class PurgeParticipant {
         } else if (purgeStore.isWritable()) {
             Effects out = event.out();
             List<KeyDigest> keys = commit.keys().contains(TombstonePurge.NO_KEY) ? List.of() : commit.keys();
-            keys.forEach(key -> out.count(MetricEvent.KEY_COLLECTED));
+            keys.forEach(key -> out.count(MetricEvent.KEY_PURGED));
             journal.purge(from, commit.id(), partition, commit.fence(), keys, out);
         }
     }

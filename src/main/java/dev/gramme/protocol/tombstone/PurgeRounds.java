@@ -175,7 +175,7 @@ final class PurgeRounds {
         highestFences.merge(purge.partition, round.highestFence(), PurgeFence::max);
         // A round of which the owners have confirmed no key had nothing to purge, and is not reported as a failure.
         if (round.keys() > 0) {
-            event.out().count(committed ? MetricEvent.COLLECTION_COMMITTED : MetricEvent.COLLECTION_GIVEN_UP);
+            event.out().count(committed ? MetricEvent.PURGE_COMMITTED : MetricEvent.PURGE_ABANDONED);
             event.out()
                     .purgeRoundEnded(new PurgeReport(
                             purge.partition,

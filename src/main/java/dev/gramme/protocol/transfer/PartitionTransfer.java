@@ -125,7 +125,7 @@ final class PartitionTransfer {
             if (!needsLossCheck(event) || lossCheck.decide(partition, event)) {
                 step = Step.DONE;
                 markReceived(self, partition, loss, transferStore.incompletePartitions(), event);
-                event.out().count(MetricEvent.RANGE_PULLED);
+                event.out().count(MetricEvent.PARTITION_PULLED);
                 event.out().partitionReceived(proposal, partition, keys, bytes);
             }
         }

@@ -79,7 +79,7 @@ public final class TransferSource {
         if (deferred.isEmpty() && !waitsForTree(request, event) && mayRead(event)) {
             answer(from, request, budget(event), event);
         } else if (deferred.add(from, request, event.nanos())) {
-            event.out().count(MetricEvent.RANGE_HELD_BACK);
+            event.out().count(MetricEvent.TRANSFER_THROTTLED);
         } else {
             postpone(from, request, event);
         }
@@ -95,7 +95,7 @@ public final class TransferSource {
     }
 
     private static void postpone(NodeId from, Message.TransferRequest request, EventContext event) {
-        event.out().count(MetricEvent.RANGE_PUT_OFF);
+        event.out().count(MetricEvent.TRANSFER_POSTPONED);
         event.out().send(from, refused(request.id(), ReplicaStatus.OVERLOADED));
     }
 
@@ -129,7 +129,7 @@ public final class TransferSource {
             // Learns of the last purge of tombstones that the new owner knows of, which this node may have missed.
             event.cluster().purgeFences().observe(pull.partition(), PurgeFence.NONE, pull.purgedFence());
             if (pull.digestsOnly()) {
-                event.out().count(MetricEvent.RANGE_OFFERED);
+                event.out().count(MetricEvent.PARTITION_OFFERED);
             }
         }
         Proposal.Id proposal = switch (request) {

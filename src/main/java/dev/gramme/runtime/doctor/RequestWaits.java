@@ -42,7 +42,7 @@ final class RequestWaits {
                         .forEach(node ->
                                 shareByNode.merge(node, share / wait.nodes().size(), Double::sum));
             // The slow log books the unexplained time of an abandoned request as queueing, which proves nothing.
-            case "queue" -> shareByNode.merge(request.node(), request.status() == 0 ? 0 : share, Double::sum);
+            case "queue" -> shareByNode.merge(request.node(), request.wasAbandoned() ? 0 : share, Double::sum);
             case "disk" -> shareByNode.merge(request.node(), share, Double::sum);
             case "lock" -> lockedShareByBucket.merge(request.name().bucket(), share, Double::sum);
             default -> {}

@@ -8,7 +8,6 @@ import io.micrometer.core.instrument.Timer;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -32,9 +31,7 @@ public final class NodeMetrics {
         for (MetricEvent metricEvent : MetricEvent.values()) {
             LongAdder adder = new LongAdder();
             counts.put(metricEvent, adder);
-            String name =
-                    "gramme." + metricEvent.name().toLowerCase(Locale.ROOT).replace('_', '.');
-            counter(name, metricEvent.help(), adder::sum);
+            counter(metricEvent.metric(), metricEvent.help(), adder::sum);
         }
     }
 

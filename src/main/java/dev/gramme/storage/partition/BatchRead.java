@@ -8,6 +8,7 @@ import dev.gramme.storage.file.StateKeys;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.due.DueSlices;
 import dev.gramme.storage.partition.due.SearchedPartition;
+import dev.gramme.storage.sstable.DeadlineCause;
 import dev.gramme.storage.sstable.EntryCursor;
 import dev.gramme.storage.sstable.Snapshot;
 import dev.gramme.storage.sstable.SstableEntry;
@@ -47,7 +48,7 @@ final class BatchRead implements SearchedPartition {
     }
 
     @Override
-    public EntryCursor deadlines(byte[] from, int cause, long wallMillis) {
+    public EntryCursor deadlines(byte[] from, DeadlineCause cause, long wallMillis) {
         return file == null ? EntryCursor.EMPTY : DueSlices.of(file, from, cause, wallMillis);
     }
 

@@ -122,7 +122,7 @@ final class IndexCheck {
             fileOfEntries = null;
         }
         if (isDone()) {
-            file.readListingAids();
+            file.verifyStretchesAndFilters();
         }
         return mismatch;
     }

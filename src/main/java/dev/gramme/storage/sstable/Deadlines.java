@@ -17,19 +17,13 @@ import org.jspecify.annotations.Nullable;
  * purged, or the times at which an item of a DynamoDB table may expire. A partition's file stores them as an index, so
  * that the searches for such keys read no others.
  *
- * <p>The encoding is a list of pairs: a <em>cause</em> (4 bytes), which is {@link #PURGE}, {@link #STUB} or an odd
- * hash of bucket and attribute, and a time (8 bytes, in milliseconds since the epoch).
+ * <p>The encoding is a list of pairs: a {@link DeadlineCause} (4 bytes), and a time (8 bytes, in milliseconds since
+ * the epoch).
  *
  * <p>A table may choose any attribute as its time to live at any moment. So an item has a deadline for each attribute
  * that looks like a time.
  */
 public final class Deadlines {
-    /** The cause of the time at which all versions of a key are deleted or have expired. */
-    public static final int PURGE = 0;
-
-    /** The cause of the first expiry among the values of a key that can become stubs. */
-    public static final int STUB = 2;
-
     /**
      * Causes are hashed into this many groups, and each SSTable of a file remembers the earliest deadline of each
      * group, so that a search can skip the SSTable. Purges have a group of their own, and stubs a further one.
@@ -90,11 +84,6 @@ public final class Deadlines {
         }
     }
 
-    /** The cause of the time in an item's attribute. It is odd, so that it is never {@link #PURGE} or {@link #STUB}. */
-    public static int causeOf(String bucket, String attribute) {
-        return (bucket + '/' + attribute).hashCode() | 1;
-    }
-
     /** Returns null if the key has a value that never expires. */
     public static byte @Nullable [] ofPurge(VersionSet state) {
         long latest = 0;
@@ -110,7 +99,7 @@ public final class Deadlines {
     }
 
     static byte[] ofPurge(long millis) {
-        return new ByteWriter(16).int32(PURGE).int64(millis).toBytes().array();
+        return new ByteWriter(16).int32(DeadlineCause.PURGE.code()).int64(millis).toBytes().array();
     }
 
     /** Returns null if no value of the key will become a stub. */
@@ -121,20 +110,20 @@ public final class Deadlines {
     static byte @Nullable [] ofStub(long millis) {
         return millis == Stub.NEVER
                 ? null
-                : new ByteWriter(16).int32(STUB).int64(millis).toBytes().array();
+                : new ByteWriter(16).int32(DeadlineCause.STUB.code()).int64(millis).toBytes().array();
     }
 
     /**
-     * The bytes that precede the keys of the {@link #STUB} deadlines. They share a section with the items' times, and
+     * The bytes that precede the keys of the deadlines for stubs. They share a section with the items' times, and
      * can't collide with these, because no bucket's name begins with a zero.
      */
     public static byte[] stubIndex() {
         return Section.ITEM_TIMES.key(new byte[1]);
     }
 
-    /** The bytes that precede the keys of the {@link #PURGE} or {@link #STUB} deadlines, which begin with a token. */
-    public static byte[] indexByToken(int cause) {
-        return cause == PURGE ? Section.PURGE_TIMES.start() : stubIndex();
+    /** The bytes that precede the keys of the deadlines for purges or stubs, which begin with a token. */
+    public static byte[] indexByToken(DeadlineCause cause) {
+        return cause.equals(DeadlineCause.PURGE) ? Section.PURGE_TIMES.start() : stubIndex();
     }
 
     /** The time in an entry of an {@linkplain #indexByToken index by token}, which has a single deadline. */
@@ -156,7 +145,7 @@ public final class Deadlines {
         try {
             ItemExpiry.possibleTimes(bucket, state)
                     .forEach((attribute, millis) ->
-                            out.int32(causeOf(bucket, attribute)).int64(millis));
+                            out.int32(DeadlineCause.ofAttribute(bucket, attribute).code()).int64(millis));
         } catch (RuntimeException noItem) {
             // Readers can't decode this value either, and it must not keep its neighbours from being flushed.
             return null;
@@ -164,9 +153,9 @@ public final class Deadlines {
         return out.size() == 0 ? null : out.toBytes().array();
     }
 
-    public static boolean isDue(byte[] deadlines, int cause, long wallMillis) {
+    public static boolean isDue(byte[] deadlines, DeadlineCause cause, long wallMillis) {
         for (ByteBuffer in = ByteBuffer.wrap(deadlines); in.hasRemaining(); ) {
-            boolean isOfCause = in.getInt() == cause;
+            boolean isOfCause = in.getInt() == cause.code();
             if (in.getLong() <= wallMillis && isOfCause) {
                 return true;
             }
@@ -174,18 +163,17 @@ public final class Deadlines {
         return false;
     }
 
-    static int groupOf(int cause) {
-        return switch (cause) {
-            case PURGE -> 0;
-            case STUB -> GROUPS;
-            default -> 1 + Math.floorMod(cause, GROUPS - 1);
-        };
+    static int groupOf(DeadlineCause cause) {
+        if (cause.isIndexedByToken()) {
+            return cause.equals(DeadlineCause.PURGE) ? 0 : GROUPS;
+        }
+        return 1 + Math.floorMod(cause.code(), GROUPS - 1);
     }
 
     /** Updates {@code earliest}, the earliest time of each {@linkplain #groupOf group}, with these deadlines. */
     static void lower(Map<Integer, Long> earliest, byte[] deadlines) {
         for (ByteBuffer in = ByteBuffer.wrap(deadlines); in.hasRemaining(); ) {
-            earliest.merge(groupOf(in.getInt()), in.getLong(), Math::min);
+            earliest.merge(groupOf(new DeadlineCause(in.getInt())), in.getLong(), Math::min);
         }
     }
 }

@@ -254,15 +254,15 @@ public final class Snapshot implements AutoCloseable {
      * False if no key has reached a deadline of this cause, such as the time for its purge: see {@link Deadlines}. It
      * reads nothing.
      */
-    public boolean mayBeDue(int cause, long wallMillis) {
+    public boolean mayBeDue(DeadlineCause cause, long wallMillis) {
         return sstables().stream().anyMatch(sstable -> sstable.mayBeDue(cause, wallMillis));
     }
 
     /**
      * Reads the {@linkplain Sstable#endOfStretch stretches} and {@link ParentFilters}, which verifies their checksums.
      */
-    public void readListingAids() {
-        manifest.sstables().forEach(Sstable::readListingAids);
+    public void verifyStretchesAndFilters() {
+        manifest.sstables().forEach(Sstable::verifyStretchesAndFilters);
     }
 
     /** The leaves of the Merkle tree over the states. */

@@ -56,7 +56,7 @@ public final class Sstable {
     /** By filter, its handle in the cache; 0 if it was never loaded. Each filter covers one range of tokens. */
     private final AtomicLongArray filterHandles;
     /** By the cause of the {@link Deadlines}. They are created only when a search first finds something due here. */
-    private final Map<Integer, Deadlines.Slices> slices = new ConcurrentHashMap<>();
+    private final Map<DeadlineCause, Deadlines.Slices> slices = new ConcurrentHashMap<>();
     /** Null until a page of records needs them. */
     private volatile @Nullable ParentFilters parents;
     /**
@@ -114,13 +114,13 @@ public final class Sstable {
      * False if no key of the SSTable has reached a deadline of this cause by {@code wallMillis}. A cause stands for the
      * purge of tombstones, for stubs, or for one time-to-live attribute of a table: see {@link Deadlines}.
      */
-    public boolean mayBeDue(int cause, long wallMillis) {
+    public boolean mayBeDue(DeadlineCause cause, long wallMillis) {
         Long earliest = summary.earliest().get(Deadlines.groupOf(cause));
         return earliest != null && earliest <= wallMillis;
     }
 
     /** The slices of the SSTable's index for purges or for stubs. */
-    public Deadlines.Slices slices(int cause) {
+    public Deadlines.Slices slices(DeadlineCause cause) {
         return slices.computeIfAbsent(cause, first -> new Deadlines.Slices(summary));
     }
 
@@ -231,7 +231,7 @@ public final class Sstable {
     }
 
     /** Reads the pages from the {@link ParentFilters} on, only so that the scrub verifies their checksums. */
-    void readListingAids() {
+    void verifyStretchesAndFilters() {
         Cursor<byte[], byte[]> rest = pages(ParentFilters.STARTS, /* backwards= */ false);
         while (store.checked(rest::hasNext)) {
             rest.next();

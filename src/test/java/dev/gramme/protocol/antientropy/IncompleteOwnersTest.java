@@ -100,7 +100,7 @@ class IncompleteOwnersTest {
             assertEquals(List.of("v"), texts(three.get(asked, KEY).versions()), "read at " + asked);
             three.disks.get(c).apply(new Mutation.DropPartition(partition));
         }
-        assertTrue(three.count(MetricEvent.READ_OF_LACKING) > 0);
+        assertTrue(three.count(MetricEvent.READ_OF_INCOMPLETE) > 0);
     }
 
     @Test
@@ -115,7 +115,7 @@ class IncompleteOwnersTest {
         three.pass(20_000);
         assertFalse(isIncomplete(a));
         assertEquals(List.of("v"), texts(three.held(a, KEY)));
-        assertTrue(three.count(MetricEvent.PARTITION_MENDED) > 0);
+        assertTrue(three.count(MetricEvent.PARTITION_REBUILT) > 0);
     }
 
     @Test
@@ -202,7 +202,7 @@ class IncompleteOwnersTest {
                 .orElseThrow();
         four.setTopology(reader, Topologies.of(2, four.ring, proposal, Phase.READY, false, new BitSet()));
         assertInstanceOf(GetOutcome.Failed.class, four.get(reader, key, options(3, 0, true, 1_000)));
-        assertTrue(four.count(MetricEvent.READ_OF_LACKING) > 0);
+        assertTrue(four.count(MetricEvent.READ_OF_INCOMPLETE) > 0);
     }
 
     private static Key keyOf(MiniCluster cluster, int partition) {

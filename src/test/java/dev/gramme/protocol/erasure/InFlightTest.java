@@ -56,7 +56,7 @@ class InFlightTest {
         planes.deliver(first, fallback, delayed.getFirst());
 
         assertThat(cluster.held(fallback)).isEqualTo(isFenced ? Set.of() : Set.of("old"));
-        assertThat(planes.count(MetricEvent.KEY_COLLECTED)).isZero();
+        assertThat(planes.count(MetricEvent.KEY_PURGED)).isZero();
     }
 
     @Test

@@ -63,7 +63,7 @@ class PurgeThroughputTest {
         // A tombstone waits for its age, for the next pass, and for its turn in that pass.
         assertThat(most).isLessThanOrEqualTo(3 * AGE_SECONDS * DELETES_PER_SECOND);
         nodes.pass(4_000L * AGE_SECONDS);
-        assertThat(nodes.count(MetricEvent.KEY_COLLECTED)).isEqualTo(3L * deletes);
+        assertThat(nodes.count(MetricEvent.KEY_PURGED)).isEqualTo(3L * deletes);
     }
 
     private static Gates throttled(int millisPerSlice) {

@@ -110,7 +110,7 @@ class TombstonePurgeTest {
         }
         // The first pass finds them too young. The second begins after two seconds, the third after four.
         alone.pass(3_500);
-        assertEquals(keys, alone.count(MetricEvent.KEY_COLLECTED));
+        assertEquals(keys, alone.count(MetricEvent.KEY_PURGED));
     }
 
     @Test
@@ -121,7 +121,7 @@ class TombstonePurgeTest {
 
         nodes.pass(1_000);
 
-        assertEquals(3 * keys, nodes.count(MetricEvent.KEY_COLLECTED));
+        assertEquals(3 * keys, nodes.count(MetricEvent.KEY_PURGED));
         assertThat(nodes.disks.get(owners.getFirst()).purgedFence(partition).millis())
                 .isLessThanOrEqualTo(writtenMillis - AGE_MILLIS + 1_000);
     }
@@ -134,15 +134,15 @@ class TombstonePurgeTest {
         nodes.ids.forEach(nodes::start);
         nodes.diskMillis = 10;
         int keys = tombstonesForRounds(4);
-        for (int i = 0; i < 200 && nodes.count(MetricEvent.KEY_COLLECTED) == 0; i++) {
+        for (int i = 0; i < 200 && nodes.count(MetricEvent.KEY_PURGED) == 0; i++) {
             nodes.pass(5);
         }
-        assertThat(nodes.count(MetricEvent.KEY_COLLECTED)).isLessThan(3 * keys);
+        assertThat(nodes.count(MetricEvent.KEY_PURGED)).isLessThan(3 * keys);
 
         gates.gate(BackgroundWork.PURGES).open = false;
         nodes.pass(1_000);
 
-        assertEquals(3 * keys, nodes.count(MetricEvent.KEY_COLLECTED));
+        assertEquals(3 * keys, nodes.count(MetricEvent.KEY_PURGED));
     }
 
     /** Gives the owners old tombstones of records beneath one key, and returns their number. */
@@ -276,7 +276,7 @@ class TombstonePurgeTest {
         nodes.pass(1_000);
 
         assertForgotten();
-        assertTrue(nodes.count(MetricEvent.COLLECTION_UNKNOWN_HERE) > 0);
+        assertTrue(nodes.count(MetricEvent.PURGE_MISSED) > 0);
     }
 
     @Test

@@ -122,7 +122,7 @@ class WritesAfterMissedPurgeTest {
     private void assertOtherOwnersEndWith(ConflictPolicy policy, String value) {
         nodes.heal();
         nodes.pass(60_000);
-        assertThat(nodes.count(MetricEvent.COLLECTION_UNKNOWN_HERE)).isPositive();
+        assertThat(nodes.count(MetricEvent.PURGE_MISSED)).isPositive();
         assertThat(MiniCluster.texts(nodes.held(restored, KEY))).doesNotContain("purged");
         for (NodeId owner : others) {
             assertThat(MiniCluster.texts(DocumentState.resolve(nodes.held(owner, KEY), policy)))

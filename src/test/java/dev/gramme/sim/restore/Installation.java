@@ -128,10 +128,10 @@ final class Installation {
 
     /** Purges a tombstone in most partitions. */
     void purge() {
-        long before = cluster.metricEvents().getOrDefault(MetricEvent.KEY_COLLECTED, 0L);
+        long before = cluster.metricEvents().getOrDefault(MetricEvent.KEY_PURGED, 0L);
         put("deleted", Content.delete());
         pass(9_000);
-        assertThat(cluster.metricEvents().get(MetricEvent.KEY_COLLECTED)).isGreaterThan(before);
+        assertThat(cluster.metricEvents().get(MetricEvent.KEY_PURGED)).isGreaterThan(before);
     }
 
     void write(String bucket) {

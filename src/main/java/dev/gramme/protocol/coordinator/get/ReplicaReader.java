@@ -161,7 +161,7 @@ final class ReplicaReader {
             return;
         }
         if (own.incomplete()) {
-            event.out().count(MetricEvent.READ_OF_LACKING);
+            event.out().count(MetricEvent.READ_OF_INCOMPLETE);
         }
         attempts.read(attempt, own, event);
     }

@@ -67,7 +67,7 @@ public final class ForwardedPutFilter {
         if (message.bootId() == 0 || message.bootId() == event.cluster().view().bootId(self)) {
             return false;
         }
-        event.out().count(MetricEvent.FORMER_LIFE_REFUSED);
+        event.out().count(MetricEvent.EARLIER_BOOT_REFUSED);
         int w = QuorumRules.ofPut(
                 message.command().options(),
                 event.cluster().bucket(message.key().bucket()),

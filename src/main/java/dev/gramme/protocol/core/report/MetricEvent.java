@@ -1,10 +1,10 @@
 package dev.gramme.protocol.core.report;
 
+import java.util.Locale;
+
 /**
- * Events that are counted: as metrics in production, and in the simulator as a proof that rare paths were taken. The
- * metrics are named after them, so they keep some words of the first release: a <em>collection</em> is a purge of
- * tombstones, a <em>range</em> a partition in transfer, a <em>former life</em> an earlier boot, a <em>debt</em> a
- * pending update, and <em>lacking</em> means incomplete.
+ * Events that are counted: as metrics in production, and in the simulator as a proof that rare paths were taken. A
+ * metric is named after its event, unless it was released under another name.
  */
 public enum MetricEvent {
     PUT_FORWARDED("Writes that this node forwarded to an owner of the key"),
@@ -13,7 +13,7 @@ public enum MetricEvent {
     PUT_DECLINED("Forwarded writes that this node handed back, because they came late or its disk was slow"),
     PROPOSER_RESIGNED("Rounds for strong keys that this node gave up because its disk was slower than the others'"),
     PUT_COORDINATED("Writes that this node coordinated as an owner of the key"),
-    FORMER_LIFE_REFUSED("Forwarded writes refused because they were meant for an earlier run of this node"),
+    EARLIER_BOOT_REFUSED("former.life.refused", "Forwarded writes refused because they were meant for an earlier run of this node"),
     PUT_COORDINATED_BY_FALLBACK("Writes that this node coordinated because no owner of the key could be reached"),
     PUT_QUORUM_FAILED("Writes that failed because too few nodes could be reached"),
     PUT_INDETERMINATE("Writes whose outcome is unknown because too few replicas acknowledged them in time"),
@@ -57,13 +57,13 @@ public enum MetricEvent {
     RING_SETTLED("Rings that became the settled ring of this node"),
     PROPOSAL_SUPERSEDED("Proposed rings that were superseded by another proposal"),
     PROPOSAL_WITHDRAWN("Proposed rings that an operator cancelled"),
-    RANGE_PULLED("Partitions that this node received from their former owners"),
-    RANGE_OFFERED("Transfer requests in which a new owner listed the data that it already had"),
+    PARTITION_PULLED("range.pulled", "Partitions that this node received from their former owners"),
+    PARTITION_OFFERED("range.offered", "Transfer requests in which a new owner listed the data that it already had"),
     BULK_COPY_INSTALLED("Partitions that this node received as files"),
     BULK_COPY_DISCARDED(
             "Copies of partition files that were interrupted, and then repeated or replaced by a transfer of keys"),
-    RANGE_HELD_BACK("Transfer requests that were delayed in favour of client requests"),
-    RANGE_PUT_OFF("Transfer requests that waited too long and were told to retry later"),
+    TRANSFER_THROTTLED("range.held.back", "Transfer requests that were delayed in favour of client requests"),
+    TRANSFER_POSTPONED("range.put.off", "Transfer requests that waited too long and were told to retry later"),
     PARTITION_DROPPED("Partitions that this node deleted because it no longer owns them"),
     HINT_MOVED("Hints passed on to the next owner of a partition after their delivery"),
     HINT_HANDED_ON("Hints for former owners passed on to the owners of the partition"),
@@ -78,29 +78,40 @@ public enum MetricEvent {
     EXCHANGE_FOUND_EQUAL("Anti-entropy exchanges that found no difference"),
     EXCHANGE_REPAIRED("Anti-entropy exchanges that found and repaired differences"),
     EXCHANGE_FAILED("Anti-entropy exchanges that failed and will be retried"),
-    READ_OF_LACKING("Read responses that were ignored because this node's partition is incomplete"),
-    PARTITION_MENDED("Incomplete partitions that this node has rebuilt"),
+    READ_OF_INCOMPLETE("read.of.lacking", "Read responses that were ignored because this node's partition is incomplete"),
+    PARTITION_REBUILT("partition.mended", "Incomplete partitions that this node has rebuilt"),
     RING_FORGOTTEN(
             "Times that this node relearned a ring in which it was already a member; its partitions then count as"
                     + " incomplete"),
     OUTDATED_REFUSED("Data refused because it was older than a purge of tombstones"),
     OUTDATED_ANSWER_PASSED_OVER("Read responses that were ignored because they were older than a purge of tombstones"),
-    COLLECTION_COMMITTED("Purges of tombstones that this node led and completed"),
-    COLLECTION_GIVEN_UP("Purges of tombstones that this node led and abandoned; they will be retried"),
-    KEY_COLLECTED("Keys whose tombstones this node has purged"),
+    PURGE_COMMITTED("collection.committed", "Purges of tombstones that this node led and completed"),
+    PURGE_ABANDONED("collection.given.up", "Purges of tombstones that this node led and abandoned; they will be retried"),
+    KEY_PURGED("key.collected", "Keys whose tombstones this node has purged"),
     VALUE_RECLAIMED("Expired values whose bytes this node has freed before their purge"),
-    COLLECTION_UNKNOWN_HERE(
-            "Partitions whose outdated data this node quarantined because it had missed a tombstone purge"),
+    PURGE_MISSED("collection.unknown.here", "Partitions whose outdated data this node quarantined because it had missed a tombstone purge"),
     PURGE_OVERRULED("Missed purges that too few owners confirmed, so that this node kept its data"),
-    INDEX_DEBT_PAID("Index updates that this node has delivered to the entries' owners"),
-    INDEX_DEBT_PUT_OFF("Index updates that were postponed because the entries' owners did not store them"),
+    INDEX_UPDATE_DELIVERED("index.debt.paid", "Index updates that this node has delivered to the entries' owners"),
+    INDEX_UPDATE_POSTPONED("index.debt.put.off", "Index updates that were postponed because the entries' owners did not store them"),
     INDEX_ENTRY_OVERRIDDEN("Index entries that disagreed with their values and were rewritten"),
     INDEX_PARTITION_PASSED("Partitions whose entries this node has built or checked, for each index");
 
+    private final String metric;
     private final String help;
 
     MetricEvent(String help) {
+        this.metric = name().toLowerCase(Locale.ROOT).replace('_', '.');
         this.help = help;
+    }
+
+    MetricEvent(String metric, String help) {
+        this.metric = metric;
+        this.help = help;
+    }
+
+    /** Returns the name of the event's counter. */
+    public String metric() {
+        return "gramme." + metric;
     }
 
     /** Returns the help text of the event's counter. */

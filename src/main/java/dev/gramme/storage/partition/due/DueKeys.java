@@ -3,6 +3,7 @@ package dev.gramme.storage.partition.due;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.sstable.DeadlineCause;
 import dev.gramme.storage.sstable.Deadlines;
 import dev.gramme.storage.sstable.EntryCursor;
 import dev.gramme.storage.sstable.SstableEntry;
@@ -31,14 +32,14 @@ final class DueKeys {
     private final byte[] prefix;
     private final int maxKeys;
     /** The kind of deadline to look for: a purge, a stub, or the expiry time in one attribute of a table. */
-    private final int cause;
+    private final DeadlineCause cause;
 
     private final long wallMillis;
     private final NavigableSet<byte[]> due = new TreeSet<>(Arrays::compareUnsigned);
     private byte @Nullable [] last;
 
     /** Searches the keys from {@code first} on that begin with {@code prefix}. */
-    DueKeys(byte[] first, byte[] prefix, int maxKeys, int cause, long wallMillis) {
+    DueKeys(byte[] first, byte[] prefix, int maxKeys, DeadlineCause cause, long wallMillis) {
         this.first = first;
         this.prefix = prefix;
         this.maxKeys = maxKeys;

@@ -8,6 +8,7 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.sstable.DeadlineCause;
 import dev.gramme.storage.sstable.Deadlines;
 import dev.gramme.storage.sstable.Section;
 import java.util.ArrayList;
@@ -28,11 +29,11 @@ public final class DueSearch {
     }
 
     public ReplicaStore.Candidates purgeCandidates(@Nullable Key after, int maxBytes) {
-        return withStates(byToken(after, Deadlines.PURGE, Deadlines::ofPurge), maxBytes);
+        return withStates(byToken(after, DeadlineCause.PURGE, Deadlines::ofPurge), maxBytes);
     }
 
     public ReplicaStore.Candidates expiredValues(@Nullable Key after, int maxBytes) {
-        return withStates(byToken(after, Deadlines.STUB, Deadlines::ofStub), maxBytes);
+        return withStates(byToken(after, DeadlineCause.STUB, Deadlines::ofStub), maxBytes);
     }
 
     public KeyPage expiredItems(KeyRange range, String attribute) {
@@ -42,7 +43,7 @@ public final class DueSearch {
                 first,
                 IndexKeys.prefix(bucket, range.prefix()),
                 maxKeys,
-                Deadlines.causeOf(bucket, attribute),
+                DeadlineCause.ofAttribute(bucket, attribute),
                 wallMillis);
         due.searchFile(partition, Section.ITEM_TIMES.start());
         // The file has one index for all items, but the memtable keeps those with a sort key in a map of their own.
@@ -58,7 +59,7 @@ public final class DueSearch {
         return new KeyPage(listed, last == null ? null : IndexKeys.name(last));
     }
 
-    private DueKeys byToken(@Nullable Key after, int cause, Function<VersionSet, byte @Nullable []> deadlines) {
+    private DueKeys byToken(@Nullable Key after, DeadlineCause cause, Function<VersionSet, byte @Nullable []> deadlines) {
         byte[] first = after == null ? new byte[0] : StateKeys.after(after);
         DueKeys due = new DueKeys(first, new byte[0], maxKeys, cause, wallMillis);
         due.searchFile(partition, Deadlines.indexByToken(cause));

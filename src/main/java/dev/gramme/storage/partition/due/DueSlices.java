@@ -1,6 +1,7 @@
 package dev.gramme.storage.partition.due;
 
 import dev.gramme.storage.file.IndexKeys;
+import dev.gramme.storage.sstable.DeadlineCause;
 import dev.gramme.storage.sstable.Deadlines;
 import dev.gramme.storage.sstable.EntryCursor;
 import dev.gramme.storage.sstable.Snapshot;
@@ -39,7 +40,7 @@ public final class DueSlices implements EntryCursor {
 
     private @Nullable SstableEntry following;
 
-    private DueSlices(Sstable sstable, List<Sstable> newer, byte[] from, int cause, long wallMillis) {
+    private DueSlices(Sstable sstable, List<Sstable> newer, byte[] from, DeadlineCause cause, long wallMillis) {
         this.sstable = sstable;
         this.slices = sstable.slices(cause);
         this.newer = newer.stream().map(NewerSstable::new).toList();
@@ -50,9 +51,9 @@ public final class DueSlices implements EntryCursor {
     }
 
     /** Implements {@link SearchedPartition#deadlines} for a partition's file. */
-    public static EntryCursor of(Snapshot file, byte[] from, int cause, long wallMillis) {
+    public static EntryCursor of(Snapshot file, byte[] from, DeadlineCause cause, long wallMillis) {
         // Only the purge and stub times have slices. Any other index is read entry by entry.
-        if (cause != Deadlines.PURGE && cause != Deadlines.STUB) {
+        if (!cause.isIndexedByToken()) {
             return file.mayBeDue(cause, wallMillis) ? file.cursor(from) : EMPTY;
         }
         List<Sstable> sstables = file.sstables();

@@ -1,6 +1,7 @@
 package dev.gramme.storage.partition.due;
 
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.storage.sstable.DeadlineCause;
 import dev.gramme.storage.sstable.EntryCursor;
 import java.util.Iterator;
 import java.util.function.Supplier;
@@ -18,10 +19,9 @@ public interface SearchedPartition {
 
     /**
      * Walks over the file's index of deadlines from this key on. It may skip entries that are not due, or turn them
-     * into removals. The {@code cause} is the kind of deadline: a purge, a stub, or the time in one attribute of a
-     * table.
+     * into removals.
      */
-    EntryCursor deadlines(byte[] from, int cause, long wallMillis);
+    EntryCursor deadlines(byte[] from, DeadlineCause cause, long wallMillis);
 
     Iterator<Recent> recentByToken(byte[] firstRowKey);
 

@@ -5,6 +5,7 @@ import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.storage.file.IndexKeys;
 import dev.gramme.storage.file.StateKeys;
+import dev.gramme.storage.sstable.DeadlineCause;
 import dev.gramme.storage.sstable.Deadlines;
 import dev.gramme.storage.sstable.EntryCursor;
 import dev.gramme.storage.sstable.Section;
@@ -28,13 +29,11 @@ public record MapPartition(Map<Key, VersionSet> states) implements SearchedParti
     }
 
     @Override
-    public EntryCursor deadlines(byte[] from, int cause, long wallMillis) {
+    public EntryCursor deadlines(byte[] from, DeadlineCause cause, long wallMillis) {
         NavigableMap<byte[], Key> index = sorted(
-                key -> switch (cause) {
-                    case Deadlines.PURGE -> Section.PURGE_TIMES.key(StateKeys.of(key));
-                    case Deadlines.STUB -> Deadlines.key(Deadlines.stubIndex(), StateKeys.of(key));
-                    default -> Section.ITEM_TIMES.key(nameOf(key));
-                },
+                key -> cause.isIndexedByToken()
+                        ? Deadlines.key(Deadlines.indexByToken(cause), StateKeys.of(key))
+                        : Section.ITEM_TIMES.key(nameOf(key)),
                 key -> true);
         Iterator<SstableEntry> entries = index.tailMap(from).entrySet().stream()
                 .map(entry -> stored(entry.getValue(), cause, wallMillis) instanceof byte[] deadlines
@@ -44,13 +43,16 @@ public record MapPartition(Map<Key, VersionSet> states) implements SearchedParti
         return () -> entries.hasNext() ? entries.next() : null;
     }
 
-    private byte @Nullable [] stored(Key key, int cause, long wallMillis) {
+    private static byte @Nullable [] deadlinesOf(Key key, VersionSet state, DeadlineCause cause) {
+        if (!cause.isIndexedByToken()) {
+            return Deadlines.ofItem(key.bucket(), state);
+        }
+        return cause.equals(DeadlineCause.PURGE) ? Deadlines.ofPurge(state) : Deadlines.ofStub(state);
+    }
+
+    private byte @Nullable [] stored(Key key, DeadlineCause cause, long wallMillis) {
         VersionSet state = states.get(key);
-        byte[] current = switch (cause) {
-            case Deadlines.PURGE -> Deadlines.ofPurge(state);
-            case Deadlines.STUB -> Deadlines.ofStub(state);
-            default -> Deadlines.ofItem(key.bucket(), state);
-        };
+        byte[] current = deadlinesOf(key, state, cause);
         if (!isRecent(state)) {
             return current;
         }
