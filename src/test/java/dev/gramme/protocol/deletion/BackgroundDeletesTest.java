@@ -21,6 +21,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.clock.ClusterTime;
 import dev.gramme.protocol.deletion.BackgroundDelete.State;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -141,6 +142,19 @@ class BackgroundDeletesTest {
         node.deletes.begin("d", RANGE, answers::add);
         store.pass(500);
         assertEquals(List.of("late"), values("k1"));
+    }
+
+    @Test
+    void the_usual_skew_neither_deletes_a_later_value_of_an_unknown_actor_nor_spares_an_earlier_one() {
+        long skewMillis = 2 * ClusterTime.PRECISION_MILLIS;
+        write("k1", "early", UNKNOWN_ACTOR, store.nowMillis + skewMillis);
+
+        store.new Node("n2", 2, DeletionSettings.SKEW_MILLIS)
+                .deletes.begin("d", RANGE, answer -> write("k2", "late", UNKNOWN_ACTOR, store.nowMillis - skewMillis));
+        store.pass(2_000);
+
+        assertEquals(List.of(), values("k1"));
+        assertEquals(List.of("late"), values("k2"));
     }
 
     @Test

@@ -79,9 +79,13 @@ final class SharedStore {
         private final List<Runnable> heldBack = new ArrayList<>();
 
         Node(String name, long actor) {
+            this(name, actor, /* skewMillis= */ 0);
+        }
+
+        Node(String name, long actor, int skewMillis) {
             this.actor = actor;
-            this.deletes = new BackgroundDeletes(
-                    new NodeId(name), 1, new DeletionSettings(2, 100, 100, 100, 1_000, 3_000), client, OPEN);
+            DeletionSettings settings = new DeletionSettings(2, 100, 100, 100, 1_000, 3_000, skewMillis);
+            this.deletes = new BackgroundDeletes(new NodeId(name), 1, settings, client, OPEN);
             deletes.start();
         }
 

@@ -3,6 +3,7 @@ package dev.gramme.sim.history;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.deletion.BackgroundDelete;
+import dev.gramme.protocol.deletion.DeletionSettings;
 import java.util.function.Predicate;
 
 /** A background delete, as the client that began it has seen it. */
@@ -11,7 +12,9 @@ public final class BulkDeletion {
     private static final long NOTICED_NANOS = 4_000_000_000L;
 
     /** An answer within this time is that of the first attempt. */
-    private static final long FIRST_ATTEMPT_NANOS = 500_000_000L;
+    private static final long FIRST_ATTEMPT_NANOS = 1_000_000_000L;
+
+    private static final long SKEW_NANOS = DeletionSettings.SKEW_MILLIS * 1_000_000L;
 
     private final String id;
     private final KeyRange range;
@@ -144,7 +147,8 @@ public final class BulkDeletion {
     public boolean canDate(VersionLedger.KnownVersion version, History history) {
         Write write = history.writes().get(version.write());
         long fromNanos = Math.min(invokedNanos, write.beganNanos());
-        return !history.times().mayReorder(gapNanos(write), fromNanos, Math.max(begunNanos, version.atNanos()))
+        long toNanos = Math.max(begunNanos, version.atNanos());
+        return !history.times().mayReorder(gapNanos(write) + SKEW_NANOS, fromNanos, toNanos)
                 || (begunNanos - invokedNanos < FIRST_ATTEMPT_NANOS
                         && history.ledger().isNodeKnown(version, invokedNanos, begunNanos));
     }
