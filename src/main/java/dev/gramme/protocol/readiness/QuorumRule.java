@@ -91,6 +91,11 @@ public final class QuorumRule {
     }
 
     private boolean givesWay(int side, int apart, ClusterSnapshot cluster) {
+        // These nodes still take writes. The others may be apart from each other too, as when their certificates have
+        // expired, and then nobody would be ready.
+        if (hasServed && side > 1) {
+            return false;
+        }
         // The ring is split in halves with different data. Both may take writes, but this one may be the leftover.
         boolean mayHoldForeignData = cluster.rejectedPeers().isShutOut();
         return apart > side || (apart == side && isStarting && (side == 1 || mayHoldForeignData));

@@ -156,6 +156,13 @@ class IncidentsTest {
     }
 
     @Test
+    void two_nodes_in_service_stay_ready_if_the_certificates_of_all_others_expire() {
+        ProbedCluster cluster = ProbedCluster.inService(5);
+        List.of(3, 4, 5).forEach(cluster::giveOtherKey);
+        assertThat(cluster.readyAfter(LONG)).containsExactly(1, 2);
+    }
+
+    @Test
     void a_node_in_service_stays_ready_with_one_peer_dead_and_one_misconfigured() {
         ProbedCluster cluster = ProbedCluster.inService(3);
         cluster.planes.kill(2);
