@@ -9,6 +9,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.sim.availability.PlainRequest.Need;
@@ -58,6 +59,10 @@ public final class WatchedRequest {
     private final Set<Long> messageIds = new HashSet<>();
     private final Set<NodeId> crowded = new HashSet<>();
     private final Set<NodeId> contacted = new HashSet<>();
+
+    /** Owners that have left the put to a fallback, because they don't know yet whether they have missed a purge. */
+    private final Set<NodeId> withoutFences = new HashSet<>();
+
     private final LaterAttempts laterAttempts = new LaterAttempts();
     private long hopMillis;
     private boolean hasDamagedOwner;
@@ -153,6 +158,9 @@ public final class WatchedRequest {
         } else if (message instanceof Message.KeyReply reply && messageIds.contains(reply.id())) {
             wasCalledInvalid |= reply instanceof Message.CoordinatePutReply(long id, PutOutcome.Failed failed)
                     && failed.failure().isSameEverywhere();
+            if (reply instanceof Message.CoordinatePutReply(long id, PutOutcome outcome) && lacksFences(outcome)) {
+                withoutFences.add(from);
+            }
             // A link that passes only small messages counts as cut off, yet an owner's refusal gets through.
             hasDamagedOwner |= reply instanceof Message.ReplicaGetReply read
                     && read.status() == ReplicaStatus.STORAGE_BROKEN
@@ -162,6 +170,13 @@ public final class WatchedRequest {
                     && cluster.node(from).disk().readErrors().affects(request.partition());
             noteMessage(from, lateMillis);
         }
+    }
+
+    /** An owner that knows an earlier attempt reports its refusal as indeterminate. */
+    private static boolean lacksFences(PutOutcome outcome) {
+        return outcome.equals(Coordinator.NO_FENCES)
+                || (outcome instanceof PutOutcome.Indeterminate unknown
+                        && unknown.detail().equals(Coordinator.NO_FENCES.detail()));
     }
 
     private boolean mayBeOwn(NodeId from, Message.KeyRequest message) {
@@ -210,6 +225,10 @@ public final class WatchedRequest {
             if (needsIntactOwner() && count(need.owners(), this::counts) == 0) {
                 return firstHindrance(need.owners()).orElse(Excuse.NOT_IN_RING);
             }
+        }
+        // With W=1, that owner may be the only sound node. Any second one must stand in for it.
+        if (count(members, this::counts) == 1 && count(withoutFences, this::counts) == 1) {
+            return Excuse.PURGES_UNKNOWN;
         }
         if (request.isLocal() && excuseForLocal() instanceof Excuse local) {
             return local;
@@ -282,12 +301,13 @@ public final class WatchedRequest {
         boolean isUnknown = outcome instanceof PutOutcome.Indeterminate
                 && !hindrances.forwardedTo().isEmpty();
         int silentOwners = count(owners(), node -> isSilent(node, needsLastResorts));
-        if (isUnknown && request.mayBeInvalid() && mayTakeOver() && silentOwners + worst.refusing() > 0) {
+        int failingOwners = silentOwners + worst.refusing() + withoutFences.size();
+        if (isUnknown && request.mayBeInvalid() && mayTakeOver() && failingOwners > 0) {
             // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".
             return Excuse.WRITE_REFUSED;
         }
         int silentCoordinators = count(hindrances.forwardedTo(), node -> isSilent(node, needsLastResorts));
-        if (isUnknown && ownRefusal != null && mayTakeOver() && silentCoordinators > 0) {
+        if (isUnknown && ownRefusal != null && mayTakeOver() && silentCoordinators + withoutFences.size() > 0) {
             // The same holds if a fallback is silent, to which an owner that has just started leaves its puts.
             return ownRefusal;
         }

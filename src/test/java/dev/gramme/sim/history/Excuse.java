@@ -58,6 +58,8 @@ public enum Excuse {
     DOCUMENT_EXPIRED(Exemption.MISSED_RENEWALS),
     /** A site without a confirmed time refuses to patch a document that may have expired. */
     TIME_UNCONFIRMED(Exemption.UNCONFIRMED_TIME),
+    /** An owner that had heard from no other since its start left a put to the fallbacks, and none was sound. */
+    PURGES_UNKNOWN(Exemption.UNKNOWN_PURGES),
     /** A page may omit a strong key whose delete is undecided. */
     UNDECIDED_DELETE(Exemption.WRITES_IN_FLIGHT),
     /** A result that the key no longer holds is lost if its proposer fails or times out. */

@@ -68,7 +68,8 @@ public final class Coordinator {
     /** Writes over smaller values reserve nothing for them, so they are served even if memory is short. */
     private static final Knob UNCOUNTED_BYTES = new Knob("uncounted stored value", 16 << 10, 16);
 
-    private static final PutOutcome.Failed NO_FENCES =
+    /** The refusal of an owner that {@linkplain ReplicaSelector#leavesToFallback leaves a put to a fallback}. */
+    public static final PutOutcome.Failed NO_FENCES =
             new PutOutcome.Failed(Failure.UNAVAILABLE, "this node has not heard from the other owners: try again");
 
     private final CoordinatorContext context;
