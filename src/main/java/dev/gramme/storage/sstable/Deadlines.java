@@ -99,7 +99,11 @@ public final class Deadlines {
     }
 
     static byte[] ofPurge(long millis) {
-        return new ByteWriter(16).int32(DeadlineCause.PURGE.code()).int64(millis).toBytes().array();
+        return new ByteWriter(16)
+                .int32(DeadlineCause.PURGE.code())
+                .int64(millis)
+                .toBytes()
+                .array();
     }
 
     /** Returns null if no value of the key will become a stub. */
@@ -110,7 +114,11 @@ public final class Deadlines {
     static byte @Nullable [] ofStub(long millis) {
         return millis == Stub.NEVER
                 ? null
-                : new ByteWriter(16).int32(DeadlineCause.STUB.code()).int64(millis).toBytes().array();
+                : new ByteWriter(16)
+                        .int32(DeadlineCause.STUB.code())
+                        .int64(millis)
+                        .toBytes()
+                        .array();
     }
 
     /**
@@ -144,8 +152,9 @@ public final class Deadlines {
         ByteWriter out = new ByteWriter(32);
         try {
             ItemExpiry.possibleTimes(bucket, state)
-                    .forEach((attribute, millis) ->
-                            out.int32(DeadlineCause.ofAttribute(bucket, attribute).code()).int64(millis));
+                    .forEach((attribute, millis) -> out.int32(
+                                    DeadlineCause.ofAttribute(bucket, attribute).code())
+                            .int64(millis));
         } catch (RuntimeException noItem) {
             // Readers can't decode this value either, and it must not keep its neighbours from being flushed.
             return null;

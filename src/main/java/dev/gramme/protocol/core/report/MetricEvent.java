@@ -13,7 +13,8 @@ public enum MetricEvent {
     PUT_DECLINED("Forwarded writes that this node handed back, because they came late or its disk was slow"),
     PROPOSER_RESIGNED("Rounds for strong keys that this node gave up because its disk was slower than the others'"),
     PUT_COORDINATED("Writes that this node coordinated as an owner of the key"),
-    EARLIER_BOOT_REFUSED("former.life.refused", "Forwarded writes refused because they were meant for an earlier run of this node"),
+    EARLIER_BOOT_REFUSED(
+            "former.life.refused", "Forwarded writes refused because they were meant for an earlier run of this node"),
     PUT_COORDINATED_BY_FALLBACK("Writes that this node coordinated because no owner of the key could be reached"),
     PUT_QUORUM_FAILED("Writes that failed because too few nodes could be reached"),
     PUT_INDETERMINATE("Writes whose outcome is unknown because too few replicas acknowledged them in time"),
@@ -78,7 +79,8 @@ public enum MetricEvent {
     EXCHANGE_FOUND_EQUAL("Anti-entropy exchanges that found no difference"),
     EXCHANGE_REPAIRED("Anti-entropy exchanges that found and repaired differences"),
     EXCHANGE_FAILED("Anti-entropy exchanges that failed and will be retried"),
-    READ_OF_INCOMPLETE("read.of.lacking", "Read responses that were ignored because this node's partition is incomplete"),
+    READ_OF_INCOMPLETE(
+            "read.of.lacking", "Read responses that were ignored because this node's partition is incomplete"),
     PARTITION_REBUILT("partition.mended", "Incomplete partitions that this node has rebuilt"),
     RING_FORGOTTEN(
             "Times that this node relearned a ring in which it was already a member; its partitions then count as"
@@ -86,13 +88,17 @@ public enum MetricEvent {
     OUTDATED_REFUSED("Data refused because it was older than a purge of tombstones"),
     OUTDATED_ANSWER_PASSED_OVER("Read responses that were ignored because they were older than a purge of tombstones"),
     PURGE_COMMITTED("collection.committed", "Purges of tombstones that this node led and completed"),
-    PURGE_ABANDONED("collection.given.up", "Purges of tombstones that this node led and abandoned; they will be retried"),
+    PURGE_ABANDONED(
+            "collection.given.up", "Purges of tombstones that this node led and abandoned; they will be retried"),
     KEY_PURGED("key.collected", "Keys whose tombstones this node has purged"),
     VALUE_RECLAIMED("Expired values whose bytes this node has freed before their purge"),
-    PURGE_MISSED("collection.unknown.here", "Partitions whose outdated data this node quarantined because it had missed a tombstone purge"),
+    PURGE_MISSED(
+            "collection.unknown.here",
+            "Partitions whose outdated data this node quarantined because it had missed a tombstone purge"),
     PURGE_OVERRULED("Missed purges that too few owners confirmed, so that this node kept its data"),
     INDEX_UPDATE_DELIVERED("index.debt.paid", "Index updates that this node has delivered to the entries' owners"),
-    INDEX_UPDATE_POSTPONED("index.debt.put.off", "Index updates that were postponed because the entries' owners did not store them"),
+    INDEX_UPDATE_POSTPONED(
+            "index.debt.put.off", "Index updates that were postponed because the entries' owners did not store them"),
     INDEX_ENTRY_OVERRIDDEN("Index entries that disagreed with their values and were rewritten"),
     INDEX_PARTITION_PASSED("Partitions whose entries this node has built or checked, for each index");
 

@@ -59,7 +59,8 @@ public final class DueSearch {
         return new KeyPage(listed, last == null ? null : IndexKeys.name(last));
     }
 
-    private DueKeys byToken(@Nullable Key after, DeadlineCause cause, Function<VersionSet, byte @Nullable []> deadlines) {
+    private DueKeys byToken(
+            @Nullable Key after, DeadlineCause cause, Function<VersionSet, byte @Nullable []> deadlines) {
         byte[] first = after == null ? new byte[0] : StateKeys.after(after);
         DueKeys due = new DueKeys(first, new byte[0], maxKeys, cause, wallMillis);
         due.searchFile(partition, Deadlines.indexByToken(cause));
