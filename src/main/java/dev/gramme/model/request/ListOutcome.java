@@ -36,8 +36,9 @@ public sealed interface ListOutcome {
      * Tells a bulk delete which versions existed when it began.
      *
      * @param last for each actor of the members that answered, the highest counter that it has used
+     * @param isComplete whether all members have answered
      */
-    record Dots(CausalContext last) implements ListOutcome {}
+    record Dots(CausalContext last, boolean isComplete) implements ListOutcome {}
 
     /**
      * @param last the next page begins after this key; null at the end

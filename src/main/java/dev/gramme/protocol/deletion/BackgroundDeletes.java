@@ -8,7 +8,6 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.background.BackgroundBudget;
 import dev.gramme.protocol.core.client.InternalClient;
@@ -121,22 +120,6 @@ public final class BackgroundDeletes {
 
     /** Begins a delete, unless there is one with this id already. */
     public void begin(String id, KeyRange range, Consumer<DeleteAnswer> then) {
-        afterSkew(id, () -> beginUnlessKnown(id, range, then));
-    }
-
-    /**
-     * Times decide about the versions of unknown actors, so the cutoff keeps a distance from both the request and the
-     * answer, like Spanner's commit wait (Corbett et al. 2012, 4.1.2). A deleted table loses every version anyway.
-     */
-    private void afterSkew(String id, Runnable next) {
-        if (settings.skewMillis() == 0 || TableBuckets.isIdOfEmptying(id)) {
-            next.run();
-        } else {
-            client.after(settings.skewMillis(), now -> next.run());
-        }
-    }
-
-    private void beginUnlessKnown(String id, KeyRange range, Consumer<DeleteAnswer> then) {
         withStatuses(then, entries -> {
             DeleteJobStore.Entry known = entries.get(id);
             int running = countOthersRunning(id, entries);
@@ -229,10 +212,17 @@ public final class BackgroundDeletes {
                 when !now.isConfirmed() ->
                     then.accept(
                             new DeleteAnswer.Failed(Failure.UNAVAILABLE, Now.NOT_CONFIRMED, /* isMaybeDone= */ false));
-                case ListOutcome.Dots dots -> {
+                case ListOutcome.Dots dots
+                when dots.isComplete() -> {
                     DeleteCutoff began = new DeleteCutoff(dots.last(), now.wallMillis());
+                    save(BackgroundDelete.begun(id, began, self, range, partitions), replaced, then);
+                }
+                // A member has not answered, so times decide about its writes. The cutoff must be more than the skew
+                // away from both the request and the answer, as in Spanner's commit wait (Corbett et al. 2012, 4.1.2).
+                case ListOutcome.Dots dots -> {
+                    DeleteCutoff began = new DeleteCutoff(dots.last(), now.wallMillis() + DeleteCutoff.SKEW_MILLIS);
                     BackgroundDelete delete = BackgroundDelete.begun(id, began, self, range, partitions);
-                    afterSkew(id, () -> save(delete, replaced, then));
+                    client.after(2 * DeleteCutoff.SKEW_MILLIS, later -> save(delete, replaced, then));
                 }
                 case ListOutcome.Failed failed ->
                     then.accept(new DeleteAnswer.Failed(failed.failure(), failed.detail(), /* isMaybeDone= */ false));

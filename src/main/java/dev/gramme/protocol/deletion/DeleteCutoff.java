@@ -17,6 +17,9 @@ import dev.gramme.model.version.Version;
  * @param wallMillis the time that decides for versions of unknown actors, in milliseconds since the epoch
  */
 public record DeleteCutoff(CausalContext lastDots, long wallMillis) {
+    /** Two nodes' times differ by at most twice the precision of the cluster's time, plus network delay. */
+    public static final int SKEW_MILLIS = 250;
+
     /**
      * Whether this cutoff is after the version, so that the version existed then.
      *

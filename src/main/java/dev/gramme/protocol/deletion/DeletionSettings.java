@@ -11,19 +11,8 @@ package dev.gramme.protocol.deletion;
  * @param takeOverMillis the time after which another node carries on a delete whose status stays the same, because its
  *     node has probably died. It must be well above {@code saveMillis}, or nodes would take running deletes from each
  *     other
- * @param skewMillis how far apart the nodes' times may be. A delete waits this long before and after its cutoff
  */
 public record DeletionSettings(
-        int keysAtOnce,
-        int requestMillis,
-        int retryMillis,
-        int saveMillis,
-        int lookMillis,
-        int takeOverMillis,
-        int skewMillis) {
-    /** Each node keeps within 100 ms of the members' median, plus the delay of the messages that tell it. */
-    public static final int SKEW_MILLIS = 250;
-
-    public static final DeletionSettings DEFAULT =
-            new DeletionSettings(64, 10_000, 1_000, 1_000, 15_000, 30_000, SKEW_MILLIS);
+        int keysAtOnce, int requestMillis, int retryMillis, int saveMillis, int lookMillis, int takeOverMillis) {
+    public static final DeletionSettings DEFAULT = new DeletionSettings(64, 10_000, 1_000, 1_000, 15_000, 30_000);
 }

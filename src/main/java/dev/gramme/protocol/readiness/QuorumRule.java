@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>The node's <em>side</em> is itself and the members that work with it. Those that run apart are believed to serve
  * if they are more than its side. A node that has just started and is alone also gives way to a single one, because
- * it is what has changed, and a rolling restart must stop at it.
+ * it is what has changed, and a rolling restart must stop at it. A node that has served gives way only if it is alone.
  */
 public final class QuorumRule {
     /** Covers a peer's pause between two attempts to connect. */

@@ -13,7 +13,8 @@
  *       running member of its former cluster recognises.
  *   <li>A peer's death makes nobody unready, because the dead show no signs of life. Neither does a complete network
  *       partition, which looks the same.
- *   <li>Of two sides that refuse each other, only the smaller one gives way.
+ *   <li>Of two sides that refuse each other, only the smaller one gives way, and only if it is a single node or has
+ *       not served since its start.
  * </ul>
  *
  * <p>{@link Readiness} adds the waits after a start: for hints and the other members ({@link StartupWait}), and for the

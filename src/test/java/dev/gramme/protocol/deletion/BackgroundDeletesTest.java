@@ -145,12 +145,12 @@ class BackgroundDeletesTest {
     }
 
     @Test
-    void the_usual_skew_neither_deletes_a_later_value_of_an_unknown_actor_nor_spares_an_earlier_one() {
+    void the_usual_skew_of_a_silent_member_neither_loses_its_later_value_nor_spares_its_earlier_one() {
         long skewMillis = 2 * ClusterTime.PRECISION_MILLIS;
+        store.hasAllMembers = false;
         write("k1", "early", UNKNOWN_ACTOR, store.nowMillis + skewMillis);
 
-        store.new Node("n2", 2, DeletionSettings.SKEW_MILLIS)
-                .deletes.begin("d", RANGE, answer -> write("k2", "late", UNKNOWN_ACTOR, store.nowMillis - skewMillis));
+        node.deletes.begin("d", RANGE, answer -> write("k2", "late", UNKNOWN_ACTOR, store.nowMillis - skewMillis));
         store.pass(2_000);
 
         assertEquals(List.of(), values("k1"));

@@ -41,6 +41,7 @@ final class SharedStore {
     boolean refusesWrites;
     boolean reachesNoOwner;
     boolean hasMostOwners = true;
+    boolean hasAllMembers = true;
     Now.Trust trust = Now.Trust.CONFIRMED;
 
     long nowMillis = 1_000_000_000_000L;
@@ -79,13 +80,9 @@ final class SharedStore {
         private final List<Runnable> heldBack = new ArrayList<>();
 
         Node(String name, long actor) {
-            this(name, actor, /* skewMillis= */ 0);
-        }
-
-        Node(String name, long actor, int skewMillis) {
             this.actor = actor;
-            DeletionSettings settings = new DeletionSettings(2, 100, 100, 100, 1_000, 3_000, skewMillis);
-            this.deletes = new BackgroundDeletes(new NodeId(name), 1, settings, client, OPEN);
+            this.deletes = new BackgroundDeletes(
+                    new NodeId(name), 1, new DeletionSettings(2, 100, 100, 100, 1_000, 3_000), client, OPEN);
             deletes.start();
         }
 
@@ -144,7 +141,7 @@ final class SharedStore {
                     return;
                 }
                 if (!(command instanceof ListCommand.Keys keys)) {
-                    then.accept(new ListOutcome.Dots(CausalContext.of(new Dot(actor, ++number))), now());
+                    then.accept(new ListOutcome.Dots(CausalContext.of(new Dot(actor, ++number)), hasAllMembers), now());
                     return;
                 }
                 if (!hasMostOwners && keys.options().quorum() == Quorum.STRICT) {

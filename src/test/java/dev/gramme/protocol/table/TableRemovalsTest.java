@@ -104,7 +104,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
         BackgroundDeletes deletes = new BackgroundDeletes(
                 self,
                 nodes.ring.partitions(),
-                new DeletionSettings(2, 100, 100, 100, 1_000, 3_000, 0),
+                new DeletionSettings(2, 100, 100, 100, 1_000, 3_000),
                 this,
                 new TestBudget());
         DeletedTables tables = new DeletedTables(this, deletes);
@@ -126,7 +126,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
         BackgroundDeletes deletes = new BackgroundDeletes(
                 self,
                 nodes.ring.partitions(),
-                new DeletionSettings(2, 100, 100, 100, 1_000, 3_000, 0),
+                new DeletionSettings(2, 100, 100, 100, 1_000, 3_000),
                 client,
                 new TestBudget());
         bucket = bucket.retired().at(2);
@@ -250,7 +250,7 @@ class TableRemovalsTest implements TableAgreement.Node, LocalClient {
         BackgroundDeletes deletes = new BackgroundDeletes(
                 self,
                 nodes.ring.partitions(),
-                new DeletionSettings(2, 100, 100, 100, 1_000, 3_000, 0),
+                new DeletionSettings(2, 100, 100, 100, 1_000, 3_000),
                 client,
                 new TestBudget());
         bucket = bucket.retired().at(2);

@@ -3,6 +3,7 @@ package dev.gramme.sim.availability;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
@@ -301,7 +302,7 @@ public final class WatchedRequest {
         boolean isUnknown = outcome instanceof PutOutcome.Indeterminate
                 && !hindrances.forwardedTo().isEmpty();
         int silentOwners = count(owners(), node -> isSilent(node, needsLastResorts));
-        int failingOwners = silentOwners + worst.refusing() + withoutFences.size();
+        int failingOwners = silentOwners + worst.refusing() + (isPastItsHedge() ? withoutFences.size() : 0);
         if (isUnknown && request.mayBeInvalid() && mayTakeOver() && failingOwners > 0) {
             // If the asked node refuses the write after an owner may have taken it, the outcome is only "unknown".
             return Excuse.WRITE_REFUSED;
@@ -321,6 +322,12 @@ public final class WatchedRequest {
                         waitUnderLoadMillis(worst, needsLastResorts))
                 : worst.getEndsWithin(timeout);
         return hasTime ? null : Excuse.DEADLINE_TOO_SHORT;
+    }
+
+    /** Only then can a node refuse the attempt as late. */
+    private boolean isPastItsHedge() {
+        return request.options().attempt() instanceof AttemptTimes attempt
+                && cluster.node(asked.node()).now().wallMillis() >= attempt.hedgeMillis();
     }
 
     /** Returns how late the put could turn to its last node, if its coordinator had a reason to wait longer. */

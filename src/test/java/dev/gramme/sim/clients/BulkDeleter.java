@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** A client that begins background deletes, one after the other, and asks any node how far they have got. */
 public final class BulkDeleter {
     /** All times are shorter than in production, because a simulation is. */
-    private static final DeletionSettings SETTINGS =
-            new DeletionSettings(3, 1_500, 200, 300, 700, 2_500, DeletionSettings.SKEW_MILLIS);
+    private static final DeletionSettings SETTINGS = new DeletionSettings(3, 1_500, 200, 300, 700, 2_500);
 
     private static final long TIMEOUT_NANOS = 5 * Timeline.SECOND;
     private static final long PAUSE_NANOS = Timeline.SECOND / 4;

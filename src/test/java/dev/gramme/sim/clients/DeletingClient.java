@@ -17,6 +17,7 @@ import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.cluster.SimNode;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.BulkDeletion;
 import dev.gramme.sim.history.Write;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
@@ -60,7 +61,14 @@ public final class DeletingClient implements LocalClient {
 
     @Override
     public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
-        process.list(command, outcome -> answer(then, outcome));
+        process.list(command, outcome -> {
+            if (outcome instanceof ListOutcome.Dots dots && dots.isComplete()) {
+                cluster.history().bulkDeletions().stream()
+                        .filter(bulk -> !bulk.isBegun())
+                        .forEach(BulkDeletion::heardAllMembers);
+            }
+            answer(then, outcome);
+        });
     }
 
     @Override

@@ -3,7 +3,7 @@ package dev.gramme.sim.history;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.deletion.BackgroundDelete;
-import dev.gramme.protocol.deletion.DeletionSettings;
+import dev.gramme.protocol.deletion.DeleteCutoff;
 import java.util.function.Predicate;
 
 /** A background delete, as the client that began it has seen it. */
@@ -12,15 +12,16 @@ public final class BulkDeletion {
     private static final long NOTICED_NANOS = 4_000_000_000L;
 
     /** An answer within this time is that of the first attempt. */
-    private static final long FIRST_ATTEMPT_NANOS = 1_000_000_000L;
+    private static final long FIRST_ATTEMPT_NANOS = 500_000_000L;
 
-    private static final long SKEW_NANOS = DeletionSettings.SKEW_MILLIS * 1_000_000L;
+    private static final long SKEW_NANOS = DeleteCutoff.SKEW_MILLIS * 1_000_000L;
 
     private final String id;
     private final KeyRange range;
     private final int r;
     private final long invokedNanos;
     private long begunNanos = Long.MAX_VALUE;
+    private boolean hasHeardAllMembers;
     private boolean done;
     private long cancelledNanos = Long.MAX_VALUE;
     private long healedNanos = Long.MAX_VALUE;
@@ -44,6 +45,11 @@ public final class BulkDeletion {
 
     public int r() {
         return r;
+    }
+
+    /** Records that an attempt has got the dots of all members, and so has not waited out the clocks' skew. */
+    public void heardAllMembers() {
+        hasHeardAllMembers = true;
     }
 
     /** Records the first answer that the delete has begun. */
@@ -148,7 +154,7 @@ public final class BulkDeletion {
         Write write = history.writes().get(version.write());
         long fromNanos = Math.min(invokedNanos, write.beganNanos());
         long toNanos = Math.max(begunNanos, version.atNanos());
-        return !history.times().mayReorder(gapNanos(write) + SKEW_NANOS, fromNanos, toNanos)
+        return !history.times().mayReorder(gapNanos(write) + (hasHeardAllMembers ? 0 : SKEW_NANOS), fromNanos, toNanos)
                 || (begunNanos - invokedNanos < FIRST_ATTEMPT_NANOS
                         && history.ledger().isNodeKnown(version, invokedNanos, begunNanos));
     }

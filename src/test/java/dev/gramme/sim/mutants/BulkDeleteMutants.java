@@ -83,14 +83,15 @@ final class BulkDeleteMutants {
         }
 
         private static Effect changed(Effect effect) {
-            if (!(effect instanceof DataEffect.Answer(long request, ListOutcome.Dots(CausalContext last)))) {
+            if (!(effect instanceof DataEffect.Answer(long request, ListOutcome.Dots dots))) {
                 return effect;
             }
+            CausalContext last = dots.last();
             long[] actors =
                     IntStream.range(0, last.size()).mapToLong(last::actor).toArray();
             long[] counters = new long[actors.length];
             Arrays.fill(counters, Long.MAX_VALUE);
-            return new DataEffect.Answer(request, new ListOutcome.Dots(CausalContext.of(actors, counters)));
+            return new DataEffect.Answer(request, new ListOutcome.Dots(CausalContext.of(actors, counters), dots.isComplete()));
         }
     }
 }

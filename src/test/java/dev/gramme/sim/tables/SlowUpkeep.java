@@ -34,7 +34,7 @@ import java.util.function.ObjLongConsumer;
  */
 final class SlowUpkeep extends TablesOfProcess {
     private static final int PAUSE_MILLIS = 500;
-    private static final DeletionSettings DELETES = new DeletionSettings(8, 1_500, 200, 300, 700, 2_500, 0);
+    private static final DeletionSettings DELETES = new DeletionSettings(8, 1_500, 200, 300, 700, 2_500);
 
     /** The buckets whose writes the history must know. The upkeep may take over a delete that a client began. */
     private static final List<String> RECORDED =

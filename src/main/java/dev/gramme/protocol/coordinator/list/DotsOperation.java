@@ -36,6 +36,9 @@ public final class DotsOperation extends Operation {
     private final long client;
     private final CoordinatorContext context;
     private final SortedSet<NodeId> waiting = new TreeSet<>();
+    /** The members whose dots are missing, including an evicted one and those that are no longer awaited. */
+    private final SortedSet<NodeId> missing = new TreeSet<>();
+
     private CausalContext last = CausalContext.EMPTY;
     private int attempts;
     private long timeoutAtNanos;
@@ -63,6 +66,7 @@ public final class DotsOperation extends Operation {
     }
 
     private void askAll(EventContext event) {
+        missing.addAll(event.cluster().view().topology().membersAndEvicted());
         for (NodeId member : event.cluster().view().topology().members()) {
             if (!member.equals(context.self()) && event.cluster().view().mayAnswer(member)) {
                 waiting.add(member);
@@ -71,7 +75,7 @@ public final class DotsOperation extends Operation {
         // Dots are not on the disk, so the answer comes at once.
         context.local().list(request(), event, (reply, at) -> {
             if (reply instanceof ListReply.Dots own) {
-                take(own);
+                take(context.self(), own);
             }
         });
         ask(event);
@@ -89,23 +93,24 @@ public final class DotsOperation extends Operation {
         answerIfComplete(event);
     }
 
-    private void take(ListReply.Dots reply) {
+    private void take(NodeId from, ListReply.Dots reply) {
         if (reply.status() == ReplicaStatus.OK) {
             last = last.join(reply.last());
+            missing.remove(from);
         }
     }
 
     private void answerIfComplete(EventContext event) {
         if (waiting.isEmpty() && !answered) {
             answered = true;
-            event.out().listDone(client, new ListOutcome.Dots(last));
+            event.out().listDone(client, new ListOutcome.Dots(last, missing.isEmpty()));
         }
     }
 
     @Override
     public void replied(NodeId from, Message.KeyReply message, EventContext event) {
         if (message instanceof ListReply.Dots reply && waiting.remove(from)) {
-            take(reply);
+            take(from, reply);
             answerIfComplete(event);
         }
     }

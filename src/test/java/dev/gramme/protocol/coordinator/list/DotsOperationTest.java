@@ -39,7 +39,9 @@ class DotsOperationTest {
         long request = ask();
         nodes.sleep(2_000);
 
-        CausalContext last = ((ListOutcome.Dots) nodes.lists.get(request)).last();
+        ListOutcome.Dots dots = (ListOutcome.Dots) nodes.lists.get(request);
+        assertThat(dots.isComplete()).isEqualTo(isHeard);
+        CausalContext last = dots.last();
         assertThat(last.counterOf(nodes.disks.get(self).actor)).isPositive();
         assertThat(last.counterOf(nodes.disks.get(other).actor) > 0).isEqualTo(isHeard);
     }
@@ -50,7 +52,7 @@ class DotsOperationTest {
         long request = ask();
         nodes.publish(other, Liveness.DOWN);
 
-        assertThat(nodes.lists.get(request)).isInstanceOf(ListOutcome.Dots.class);
+        assertThat(((ListOutcome.Dots) nodes.lists.get(request)).isComplete()).isFalse();
     }
 
     private long ask() {
