@@ -80,6 +80,12 @@ final class Attempts {
                         && (other.compareTo(attempt) < 0 || forgotten.covers(other.dot())));
     }
 
+    /** Whether a forgotten attempt of the same change is later than a stamp. */
+    boolean hasForgottenAfter(Dot attempt, Stamp stamp, CausalContext forgotten) {
+        return byDot.getOrDefault(attempt, Collections.emptySortedSet()).stream()
+                .anyMatch(other -> forgotten.covers(other.dot()) && other.compareTo(stamp) > 0);
+    }
+
     /** Returns a context with all attempts of the changes of which it has one. */
     CausalContext completing(CausalContext seen) {
         List<Dot> missing = new ArrayList<>(0);

@@ -77,6 +77,7 @@ final class Document {
             entry.edit().increments().forEach(this::add);
         } else {
             parts.addAll(entry.edit().writes());
+            restoreExtension(entry);
         }
         journal.add(
                 entry.with(List.of(), new Entry.Undo(context, lifetime.equals(before) ? null : before, parts, runs)));
@@ -137,6 +138,20 @@ final class Document {
             lifetime = lifetime.expiring(millis, stamp.compareTo(lifetime.changed()) < 0 ? lifetime.changed() : stamp);
         } else if (!isOverruled && (decides || millis != lifetime.expiresMillis())) {
             lifetime = lifetime.expiring(millis, stamp);
+        }
+    }
+
+    /**
+     * A join drops the expiry of a side without content. If that side has forgotten the attempt that acts, only another
+     * attempt still tells of the extension. One that was not dropped has decided the expiry, so none is made twice.
+     */
+    private void restoreExtension(Entry repeated) {
+        Lifetime.Request request = repeated.expiry();
+        if ((request.rule() == ExpiryRule.SET || request.rule() == ExpiryRule.EXTEND)
+                && request.askedMillis() > lifetime.expiresMillis()
+                && !isOver(request.wallMillis())
+                && attempts.hasForgottenAfter(repeated.dot(), lifetime.changed(), forgotten)) {
+            lifetime = lifetime.expiring(request.askedMillis(), repeated.stamp());
         }
     }
 

@@ -625,6 +625,39 @@ class DocumentRulesTest {
     }
 
     @Test
+    void a_resent_renewal_holds_although_its_forgotten_attempt_has_found_no_document() {
+        Action.Patch save = Change.put(Replica.utf8("{'a':1}")).asPatch(Bytes.EMPTY);
+        one.change(save.withExpiry(clock.wallMillis + 10), ClientContext.NONE, true);
+        one.forgetAll();
+        Action renewal = Change.RENEWAL.asPatch(Bytes.utf8("renewal")).withExpiry(clock.wallMillis + 100);
+        two.resend(renewal);
+        one.resend(renewal);
+        two.forgetAll();
+
+        sync();
+        clock.wallMillis += 50;
+
+        assertBothShow("{'a':1}");
+    }
+
+    @Test
+    void a_resent_renewal_does_not_overrule_a_change_that_has_followed_its_forgotten_attempt() {
+        Action.Patch save = Change.put(Replica.utf8("{'a':1}")).asPatch(Bytes.EMPTY);
+        one.change(save.withExpiry(clock.wallMillis + 10), ClientContext.NONE, true);
+        sync();
+        Action renewal = Change.RENEWAL.asPatch(Bytes.utf8("renewal")).withExpiry(clock.wallMillis + 100);
+        two.resend(renewal);
+        two.change(save.withExpiry(clock.wallMillis + 10), two.context(), true);
+        two.forgetAll();
+        one.resend(renewal);
+
+        sync();
+        clock.wallMillis += 50;
+
+        assertBothShow("");
+    }
+
+    @Test
     void a_long_array_that_a_put_replaces_is_remembered_as_one_value() {
         String numbers = "[" + "7,".repeat(20_000) + "7]";
         one.put(numbers, ClientContext.NONE);
