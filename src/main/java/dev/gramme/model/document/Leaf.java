@@ -2,6 +2,7 @@ package dev.gramme.model.document;
 
 import dev.gramme.model.json.JsonPointers;
 import dev.gramme.model.json.JsonValues;
+import dev.gramme.model.json.LoneSurrogates;
 import dev.gramme.model.text.Rejection;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
@@ -151,11 +152,15 @@ public record Leaf(String path, Kind kind, String text, int index) implements Co
                 checkName(pointer).replace('/', SEPARATOR).replace("~1", "/").replace("~0", "~"));
     }
 
-    /** @throws RefusedChangeException if the name of a field contains {@link #SEPARATOR} */
+    /** @throws RefusedChangeException if the name of a field contains {@link #SEPARATOR}, or is not Unicode */
     public static String checkName(String name) {
         if (name.indexOf(SEPARATOR) >= 0) {
             throw new RefusedChangeException(
                     "the name of a field contains the character U+0000: " + name.replace(SEPARATOR, '?'));
+        }
+        if (LoneSurrogates.occurIn(name)) {
+            throw new RefusedChangeException(
+                    "the name of a field contains half of a surrogate pair: " + LoneSurrogates.escaped(name));
         }
         return name;
     }

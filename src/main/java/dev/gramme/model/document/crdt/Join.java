@@ -104,8 +104,8 @@ record Join(Document one, Document other) {
             own.split();
             theirs.split();
         }
-        List<Part> fromOwn = staying(own, theirs, other.forgotten);
-        List<Part> fromTheirs = staying(theirs, own, one.forgotten);
+        List<Part> fromOwn = staying(own, one.forgotten, theirs, other.forgotten);
+        List<Part> fromTheirs = staying(theirs, other.forgotten, own, one.forgotten);
         Set<PartId> kept = fromOwn.stream().map(PartId::of).collect(Collectors.toSet());
         own.parts.clear();
         own.parts.addAll(fromOwn);
@@ -115,15 +115,15 @@ record Join(Document one, Document other) {
         own.children().forEach((name, child) -> join(child, theirs.child(name)));
     }
 
-    private List<Part> staying(Field side, Field opposite, CausalContext seenByOpposite) {
+    private List<Part> staying(Field side, CausalContext seen, Field opposite, CausalContext seenByOpposite) {
         Set<PartId> ids = idsOf(opposite);
         return side.parts.stream()
-                .filter(part -> ids.contains(PartId.of(part)) || staysAlone(part, opposite, seenByOpposite))
+                .filter(part -> ids.contains(PartId.of(part)) || staysAlone(part, seen, opposite, seenByOpposite))
                 .toList();
     }
 
     /** Whether a part stays that the other side lacks. */
-    private boolean staysAlone(Part part, Field opposite, CausalContext seenByOpposite) {
+    private boolean staysAlone(Part part, CausalContext seen, Field opposite, CausalContext seenByOpposite) {
         List<Dot> attempts = one.attempts.dotsOf(part.dot());
         if (attempts.size() == 1 || attempts.stream().noneMatch(seenByOpposite::covers)) {
             return !seenByOpposite.covers(part.dot());
@@ -138,17 +138,20 @@ record Join(Document one, Document other) {
         }
         // The attempt of a PUT at the other side may have found this unchanged, and kept the original that this one
         // has replaced. But appending replaces nothing.
-        return part.kind() != Kind.APPENDED && !seenByOpposite.covers(part.dot()) && hasEqual(opposite, part);
+        return part.kind() != Kind.APPENDED && !seenByOpposite.covers(part.dot()) && hasEqual(opposite, part, seen);
     }
 
-    private static boolean hasEqual(Field field, Part part) {
+    /** @param seen by the part's side. An array or a counter that it has not seen is no original, but came later */
+    private static boolean hasEqual(Field field, Part part, CausalContext seen) {
         if (part.kind() == Kind.OBJECT) {
             return field.has(Kind.OBJECT) || field.hasFields();
         }
         if (part.text().isEmpty()) {
-            return hasElements(field);
+            return hasElements(field) && field.parts.stream().anyMatch(each -> seen.covers(each.dot()));
         }
-        return (part.kind() == Kind.VALUE && !field.counter.isEmpty())
+        boolean hasSeenCounter = field.counter.runs().stream()
+                .anyMatch(run -> run.from().counter() < seen.contiguousCounterOf(run.actor()));
+        return (part.kind() == Kind.VALUE && hasSeenCounter)
                 || field.parts.stream().anyMatch(each -> each.hash() == part.hash());
     }
 

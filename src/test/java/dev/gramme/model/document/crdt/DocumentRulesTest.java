@@ -502,6 +502,31 @@ class DocumentRulesTest {
         assertThat(one.read()).isEqualTo(json("{'n':4}"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            {'set':{'/l':['x']}} | {'remove':['/z']} | {'set':{'/l':[1,2]}}    | {'l':[1,2]}
+            {'set':{'/n':5}}     | {'remove':['/n']} | {'increment':{'/n':1}} | {'n':1}
+            """)
+    void what_has_replaced_a_resent_change_stays_when_both_sides_have_forgotten_it(
+            String resent, String next, String last, String expected) {
+        Action change = Change.patch(Replica.utf8(resent)).asPatch(Bytes.utf8("resent"));
+        one.resend(change);
+        two.resend(change);
+        two.patch(next);
+        two.patch(last);
+        one.forgetAll();
+        two.forgetAll();
+
+        assertBothShow(expected);
+    }
+
+    @Test
+    void a_path_with_half_of_a_surrogate_pair_does_not_name_the_field_with_a_question_mark() {
+        one.patch("{'set':{'/?':1}}");
+
+        assertThatThrownBy(() -> one.patch("{'remove':['/\\ud800']}")).hasMessageContaining("surrogate");
+    }
+
     /** A forgotten twin has left only its receipt, as when large values have filled the journal. */
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
