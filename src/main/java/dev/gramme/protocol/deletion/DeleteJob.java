@@ -65,6 +65,9 @@ final class DeleteJob {
 
     private @Nullable Key lastHinted;
 
+    /** The most owners that any page of the current partition's hints has asked for. */
+    private int ownersForHints;
+
     /** The first partition whose hints could not be listed. */
     private int firstUnsure = NONE;
 
@@ -136,8 +139,10 @@ final class DeleteJob {
     private void listedHints(ListOutcome outcome, Now now) {
         if (outcome instanceof ListOutcome.Hinted page) {
             deleteAll(page.entries(), now, at -> {
+                // Other members may be silent for each page.
+                ownersForHints = lastHinted == null ? page.owners() : Math.max(ownersForHints, page.owners());
                 lastHinted = page.last();
-                owners = lastHinted == null ? page.owners() : UNKNOWN;
+                owners = lastHinted == null ? ownersForHints : UNKNOWN;
                 listNext(at);
             });
         } else if (isRepeating) {

@@ -7,6 +7,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Knob;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.replica.IncompletePartitions;
 import dev.gramme.protocol.hints.Hints;
@@ -20,7 +21,7 @@ import java.util.List;
 
 /** Answers a {@link ListRequest.Hinted} from this node's hints, on the loop and in small pages. */
 final class HintListing {
-    private static final int PAGE_KEYS = 64;
+    private static final Knob PAGE_KEYS = new Knob("page of hinted keys", 64, 2);
     private static final int PAGE_BYTES = 256 << 10;
 
     private final NodeId self;
@@ -52,8 +53,9 @@ final class HintListing {
 
     private ListReply.Hinted page(ListRequest.Hinted request, ClusterState cluster) {
         int partition = request.partition();
-        List<Key> keys = hints.hasAny(partition) ? keys(request) : List.of();
-        Key last = keys.size() == PAGE_KEYS ? keys.getLast() : null;
+        int limit = cluster.knobs().of(PAGE_KEYS);
+        List<Key> keys = hints.hasAny(partition) ? keys(request, limit) : List.of();
+        Key last = keys.size() == limit ? keys.getLast() : null;
         List<Message.KeyState> found = new ArrayList<>();
         long bytes = 0;
         for (Key key : keys) {
@@ -84,16 +86,16 @@ final class HintListing {
     }
 
     /** Returns the next hinted keys that may be of the range's bucket, or of its records. */
-    private List<Key> keys(ListRequest.Hinted request) {
+    private List<Key> keys(ListRequest.Hinted request, int limit) {
         String bucket = request.range().bucket();
         String end = bucket + (char) (Key.RECORD_MARKER + 1);
         Key after = request.after() == null ? new Key(bucket, Bytes.EMPTY) : request.after();
         return hints.counts().keySet().stream()
-                .flatMap(owner -> hints.keys(owner, request.partition(), after, PAGE_KEYS).stream())
+                .flatMap(owner -> hints.keys(owner, request.partition(), after, limit).stream())
                 .filter(key -> key.encodedBucket().compareTo(end) < 0)
                 .sorted(Key::compareEncoded)
                 .distinct()
-                .limit(PAGE_KEYS)
+                .limit(limit)
                 .toList();
     }
 }

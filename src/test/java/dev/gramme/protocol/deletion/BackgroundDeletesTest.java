@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.WriteMode;
@@ -155,6 +156,18 @@ class BackgroundDeletesTest {
 
         assertEquals(List.of(), values("k1"));
         assertEquals(List.of("late"), values("k2"));
+    }
+
+    /** A fallback was silent for the first page, so only one owner may have a value that it keeps as a hint. */
+    @Test
+    void the_listing_reads_as_many_owners_as_any_page_of_hints_needs() {
+        store.hintPages.add(new ListOutcome.Hinted(List.of(), Key.of("b", "k4"), /* owners= */ 3));
+        store.hintPages.add(new ListOutcome.Hinted(List.of(), /* last= */ null, /* owners= */ 2));
+
+        node.deletes.begin("d", RANGE, answers::add);
+        store.pass(500);
+
+        assertEquals(3, store.listings.getFirst().options().r());
     }
 
     @Test

@@ -42,6 +42,8 @@ final class SharedStore {
     boolean reachesNoOwner;
     boolean hasMostOwners = true;
     boolean hasAllMembers = true;
+    final List<ListOutcome.Hinted> hintPages = new ArrayList<>();
+    final List<ListCommand.Keys> listings = new ArrayList<>();
     Now.Trust trust = Now.Trust.CONFIRMED;
 
     long nowMillis = 1_000_000_000_000L;
@@ -137,13 +139,15 @@ final class SharedStore {
         public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
             later(1, () -> {
                 if (command instanceof ListCommand.Hinted) {
-                    then.accept(new ListOutcome.Hinted(List.of(), /* last= */ null, /* owners= */ 0), now());
+                    ListOutcome.Hinted none = new ListOutcome.Hinted(List.of(), /* last= */ null, /* owners= */ 0);
+                    then.accept(hintPages.isEmpty() ? none : hintPages.removeFirst(), now());
                     return;
                 }
                 if (!(command instanceof ListCommand.Keys keys)) {
                     then.accept(new ListOutcome.Dots(CausalContext.of(new Dot(actor, ++number)), hasAllMembers), now());
                     return;
                 }
+                listings.add(keys);
                 if (!hasMostOwners && keys.options().quorum() == Quorum.STRICT) {
                     then.accept(new ListOutcome.Failed(Failure.UNAVAILABLE, "too few owners"), now());
                     return;
