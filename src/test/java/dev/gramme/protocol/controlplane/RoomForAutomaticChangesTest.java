@@ -4,6 +4,7 @@ import static dev.gramme.protocol.controlplane.ControlCluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.controlplane.ControlEvent.StorageObserved;
@@ -11,6 +12,7 @@ import dev.gramme.protocol.controlplane.admin.ClusterCommand;
 import dev.gramme.protocol.controlplane.admin.RingPlan;
 import dev.gramme.protocol.controlplane.automatic.LastAttempt;
 import dev.gramme.protocol.controlplane.transition.EvictionStatus.Stage;
+import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.message.Message.StorageReport;
 import dev.gramme.protocol.message.cluster.StagedChange;
 import dev.gramme.protocol.message.cluster.StagedChange.Kind;
@@ -187,6 +189,34 @@ class RoomForAutomaticChangesTest extends EvictionFixture {
         cluster.at(3).handle(new ControlEvent.SelfChanged(/* ready= */ true, /* writable= */ false));
         run(3);
         assertThat(topology().target()).isNull();
+    }
+
+    /** The proposer has gone back to a snapshot from before it allowed the lock. */
+    @Test
+    void a_change_that_others_have_locked_completes_although_its_proposer_would_withdraw_it() {
+        transfers = false;
+        kill(4);
+        for (int number : List.of(2, 3)) {
+            PersistedTopology saved = Objects.requireNonNull(cluster.at(number).savedTopology);
+            cluster.kill(number);
+            PersistedTopology locked = new PersistedTopology(
+                    saved.table(),
+                    Phase.LOCKED,
+                    saved.received(),
+                    saved.bridges(),
+                    saved.lineage(),
+                    /* isLockAssumed= */ false,
+                    saved.identity());
+            cluster.startAt(number, ControlCluster.address(number), ControlCluster.Setup.USUAL, locked);
+        }
+        run(3);
+        setDisk(3, 0, 500);
+        run(4);
+
+        transfers = true;
+        setDisk(3, 0, 3_000);
+        run(LONG_SECONDS);
+        assertThat(topology().settled().evicted()).isEqualTo(node(4));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.controlplane.automatic;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.controlplane.ControlEffect;
@@ -12,6 +13,7 @@ import dev.gramme.protocol.controlplane.automatic.ChangeProgress.Shortage;
 import dev.gramme.protocol.controlplane.follow.KnownCluster;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Message.StorageReport;
+import dev.gramme.protocol.message.cluster.TransitionProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -153,6 +155,12 @@ public final class ChangeSupervisor {
             return;
         }
         KnownCluster cluster = known.get();
+        // This node had allowed the lock before its disk was rolled back. It is too late to withdraw the change.
+        if (cluster.progress().stream().anyMatch(each -> hasLocked(each, mine))) {
+            state = State.IDLE;
+            ring.allowLock();
+            return;
+        }
         boolean isDue = nowNanos >= nextPollNanos;
         if (isDue) {
             nextPollNanos = nowNanos + INTERVAL_NANOS;
@@ -171,6 +179,13 @@ public final class ChangeSupervisor {
         return topology.proposal() instanceof Proposal proposal
                 && proposal.base() == attempt.base()
                 && proposal.id().equals(attempt.proposal());
+    }
+
+    private static boolean hasLocked(TransitionProgress progress, LastAttempt attempt) {
+        return progress.settled() == attempt.base()
+                && attempt.proposal().equals(progress.proposal())
+                && progress.phase() instanceof Phase phase
+                && phase.isAtLeast(Phase.LOCKED);
     }
 
     private Optional<Shortage> check(LastAttempt mine, KnownCluster cluster, long nowNanos) {

@@ -52,7 +52,7 @@ public record KnownCluster(
     }
 
     /** How far each node is with the ring change. */
-    List<TransitionProgress> progress() {
+    public List<TransitionProgress> progress() {
         return descriptors.values().stream().map(MemberDescriptor::progress).toList();
     }
 }
