@@ -7,6 +7,7 @@ import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.document.WritableDocument;
 import dev.gramme.model.document.compat.PreviousState;
 import dev.gramme.model.document.crdt.DocumentState;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.AttemptTimes;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
@@ -26,9 +27,9 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.report.MetricEvent;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +62,7 @@ final class DocumentWriter {
         }
         WritableDocument document = state(commands, before, event);
         List<PutCommand> fresh = new ArrayList<>(commands.size());
-        Set<Bytes> keys = new HashSet<>();
+        Map<Bytes, Action> byKey = new HashMap<>();
         WritableDocument.Attempt earlier = null;
         for (PutCommand command : commands) {
             WritableDocument.Attempt found = earlierAttempt(command, document);
@@ -69,7 +70,7 @@ final class DocumentWriter {
             // A change is fresh unless the document has it, it is a reminder, or it has come twice in this batch.
             if (found == null
                     && command.options().duplicate() != RequestOptions.Duplicate.REMINDER
-                    && keys.add(command.action().idempotencyKey())) {
+                    && isFirstWithItsKey(command, byKey)) {
                 refuseIfLate(command, document, before, event.now());
                 fresh.add(minter.withRequestTime(command, bucket, event.now()));
             } else {
@@ -205,11 +206,25 @@ final class DocumentWriter {
     private static WritableDocument.@Nullable Attempt earlierAttempt(PutCommand command, WritableDocument document) {
         WritableDocument.Attempt earlier = document.find(command.action());
         if (earlier != null && earlier.isOtherChange()) {
-            throw new RefusedChangeException(
-                    Failure.IDEMPOTENCY_KEY_REUSED,
-                    "the idempotency key was already used for a different change of " + command.key());
+            throw reusedKey(command);
         }
         return earlier;
+    }
+
+    /** @param byKey the changes that share the version so far, to which a first one is added */
+    private static boolean isFirstWithItsKey(PutCommand command, Map<Bytes, Action> byKey) {
+        Action change = command.action();
+        Action first = byKey.putIfAbsent(change.idempotencyKey(), change);
+        if (first != null && WritableDocument.digest(first) != WritableDocument.digest(change)) {
+            throw reusedKey(command);
+        }
+        return first == null;
+    }
+
+    private static RefusedChangeException reusedKey(PutCommand command) {
+        return new RefusedChangeException(
+                Failure.IDEMPOTENCY_KEY_REUSED,
+                "the idempotency key was already used for a different change of " + command.key());
     }
 
     /** Refuses a hedged or retried change that is so old that the document may have applied and forgotten it. */

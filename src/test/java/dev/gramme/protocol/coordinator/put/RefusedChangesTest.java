@@ -3,6 +3,7 @@ package dev.gramme.protocol.coordinator.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -56,6 +57,14 @@ class RefusedChangesTest {
     void two_waiting_duplicates_of_a_change_count_once() {
         assertThat(behindSlowWrite(() -> {}, increment("twice", 10), increment("twice", 10)))
                 .hasOnlyElementsOfType(PutOutcome.Written.class);
+        assertThat(read().latestValue().text()).isEqualTo("{\"n\":11}");
+    }
+
+    @Test
+    void of_two_different_waiting_changes_with_one_idempotency_key_the_second_is_refused() {
+        List<PutOutcome> outcomes = behindSlowWrite(() -> {}, increment("reused", 10), increment("reused", 100));
+
+        assertThat(outcomes.getLast()).extracting("failure").isEqualTo(Failure.IDEMPOTENCY_KEY_REUSED);
         assertThat(read().latestValue().text()).isEqualTo("{\"n\":11}");
     }
 
