@@ -331,7 +331,11 @@ public final class ExchangeInitiator {
 
     private void ended(Exchange exchange, EventContext event) {
         ExchangeReport report = exchange.report(event);
-        schedule.ended(exchange.partitionPeer, report.status(), exchange.hasReceivedAll(), event.nanos());
+        if (exchange.bucket == null) {
+            schedule.ended(exchange.partitionPeer, report.status(), exchange.hasReceivedAll(), event.nanos());
+        } else {
+            schedule.keepDue(exchange.partitionPeer);
+        }
         partitionRebuild.ended(
                 exchange.partitionPeer,
                 exchange.loss,

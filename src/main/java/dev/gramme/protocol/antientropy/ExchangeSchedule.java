@@ -284,6 +284,13 @@ final class ExchangeSchedule {
         }
     }
 
+    /** An exchange of one bucket has ended. It replaces no regular one, not even one that became due meanwhile. */
+    void keepDue(PartitionPeer partitionPeer) {
+        if (entries.get(partitionPeer) instanceof Entry entry) {
+            reschedule(partitionPeer, entry.dueNanos);
+        }
+    }
+
     private void reschedule(PartitionPeer partitionPeer, long dueNanos) {
         Entry entry = entries.get(partitionPeer);
         if (entry != null) {

@@ -12,6 +12,7 @@ import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.TreeReply;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -352,6 +353,20 @@ class ExchangeTest {
         assertFalse(owners.areEqual());
         owners.compare();
         assertTrue(owners.areEqual());
+    }
+
+    @Test
+    void repairs_of_one_bucket_do_not_postpone_the_regular_exchanges() {
+        TwoOwners often = new TwoOwners(new ExchangeLimits(4, 5_000));
+        often.pass(40_000);
+        IntStream.range(0, 20).forEach(i -> often.b.put(Key.of("other", "k" + i), 1, i + 1, "v"));
+
+        for (int second = 0; second < 15; second++) {
+            often.a.askNow("meant");
+            often.pass(1_000);
+        }
+
+        assertTrue(often.areEqual());
     }
 
     @Test
