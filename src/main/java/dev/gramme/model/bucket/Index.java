@@ -97,17 +97,12 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
         return new Index(name, fields, time, false, timeOrder == TimeOrder.TEXT ? timeOrder : TimeOrder.INSTANTS);
     }
 
-    /** Adds the progress that another node knows of the {@linkplain #isSameAs same} index. */
+    /** Adds the progress that another node knows of the index with the same name and creation time. */
     Index knowing(Index same) {
         Index further = timeOrder.compareTo(same.timeOrder) >= 0 ? this : same;
         // That the old entries are complete says nothing about the new ones.
         boolean isKnownBuilt = sortsInstants() == same.sortsInstants() ? isBuilt || same.isBuilt : further.isBuilt;
         return new Index(name, fields, createdTime, isKnownBuilt, further.timeOrder);
-    }
-
-    /** Whether both stem from the same creation. */
-    public boolean isSameAs(Index other) {
-        return name.equals(other.name) && createdTime == other.createdTime;
     }
 
     /** Returns why the index is invalid, as text for the client; empty if it is valid. */

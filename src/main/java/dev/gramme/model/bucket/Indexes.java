@@ -124,7 +124,7 @@ public record Indexes(List<Index> all, boolean wereAny) {
         List<Index> next = new ArrayList<>();
         for (Index index : all) {
             Index same = other.named(index.name());
-            next.add(same != null && same.isSameAs(index) ? index.knowing(same) : index);
+            next.add(same != null && same.createdTime() == index.createdTime() ? index.knowing(same) : index);
         }
         return new Indexes(next, wereAny || other.wereAny);
     }

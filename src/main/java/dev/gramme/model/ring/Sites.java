@@ -62,7 +62,7 @@ public record Sites(String zone, int roundTripMillis, SortedMap<NodeId, String> 
 
     /** Returns those of the nodes that are in this site. */
     public List<NodeId> near(List<NodeId> nodes) {
-        return areApart() ? nodes.stream().filter(this::isNear).toList() : nodes;
+        return nodes.stream().filter(this::isNear).toList();
     }
 
     /** Returns the nodes of this site, and then the others. */

@@ -435,9 +435,7 @@ public record VersionSet(
      * both have handled a retried write.
      */
     private boolean isSameWriteAsOneSeen(Version sibling, CausalContext seen) {
-        return siblings.size() > 1
-                && !sibling.content().idempotencyKey().isEmpty()
-                && siblings.stream().anyMatch(v -> seen.covers(v.dot()) && isSameWrite(v, sibling));
+        return siblings.size() > 1 && siblings.stream().anyMatch(v -> seen.covers(v.dot()) && isSameWrite(v, sibling));
     }
 
     static boolean isSameWrite(Version a, Version b) {

@@ -55,10 +55,7 @@ public final class StateDeltas {
 
     /** A stub has the digest of its value but other bytes, so a digest would not identify a base that has one. */
     private static boolean hasLargeValues(VersionSet state) {
-        return StateCodec.sizeHint(state) >= MIN_STATE_BYTES
-                && state.register() == null
-                && !hasDocument(state)
-                && !state.hasStubs();
+        return StateCodec.sizeHint(state) >= MIN_STATE_BYTES && !hasDocument(state) && !state.hasStubs();
     }
 
     private static boolean hasDocument(VersionSet state) {

@@ -162,9 +162,8 @@ public final class LoopErasure {
             case CHECK_INDEXES ->
                 poll((partition, at) -> parts.indexes.isChecked(partition, at.cluster()), Integer.MAX_VALUE, event);
             case COMPARE_FORGOTTEN -> poll(this::isCompared, MAX_COMPARED, event);
-            case FENCE -> {}
+            case FENCE, FILES, CONFIRM -> {}
             case FORGET, AUDIT, AUDIT_HEADS, AUDIT_PAGES -> scan(task, event);
-            case FILES, CONFIRM -> left.clear();
         }
     }
 

@@ -170,10 +170,7 @@ public final class Swim {
         if (doubtful != null) {
             probes.probe(doubtful, /* reachabilityOnly= */ true, nowNanos);
         }
-        NodeId away = members.order()
-                .randomOf(
-                        members.downOrRestarting(),
-                        id -> members.membershipTable().descriptor(id) != null);
+        NodeId away = members.order().randomOf(members.downOrRestarting(), id -> true);
         if (away != null) {
             out.sync(away, /* everything= */ false);
         }

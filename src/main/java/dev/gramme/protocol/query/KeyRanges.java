@@ -63,12 +63,8 @@ final class KeyRanges {
             Bytes fixed = condition.fixed().stream().map(KeyRanges::beginningOf).reduce(Bytes.EMPTY, KeyRanges::concat);
             // Without an upper bound, the range must still end behind the entries that have the fixed values.
             Bytes end = to == null ? fixed.afterPrefix() : concat(fixed, to);
-            // If the query fixes nothing and has no lower bound, `from` stays empty, which means no bound. The result
-            // does not depend on this case: joined() would give the bytes 0 1, which sort below every entry too,
-            // because an entry's sort key begins with a type tag of 1 or more.
-            from = fixed.isEmpty() && from.isEmpty()
-                    ? from
-                    : FullName.of(concat(fixed, from)).joined();
+            // Without any lower bound this gives the bytes 0 1, which sort below the type tag of every entry.
+            from = FullName.of(concat(fixed, from)).joined();
             to = end == null ? null : FullName.of(end).joined();
         }
         Bytes key = Entries.keyOf(condition.hashes().stream()

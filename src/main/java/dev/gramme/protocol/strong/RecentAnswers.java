@@ -124,7 +124,6 @@ final class RecentAnswers {
         dropOld(nowSeconds);
         // The same idempotency key is tried again after a refusal.
         answers.removeIf(old -> old.keyHash == keyHash);
-        fingerprints.removeIf(old -> old.keyHash == keyHash);
         boolean fits = HEAD_BYTES + kept.size() <= MAX_BYTES;
         if (fits && !kept.isEmpty()) {
             answers.add(new Answer(keyHash, nowSeconds, kept));

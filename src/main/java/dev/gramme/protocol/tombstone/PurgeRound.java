@@ -173,11 +173,8 @@ final class PurgeRound {
 
     /** Sends the request of the current step to every member that has not finished it, repeatedly if necessary. */
     void send(RequestSender sender) {
-        Step current = step;
         for (NodeId member : waitsFor()) {
-            if (step == current) {
-                sender.send(member, request(member));
-            }
+            sender.send(member, request(member));
         }
     }
 

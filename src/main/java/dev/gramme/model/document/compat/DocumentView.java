@@ -2,7 +2,6 @@ package dev.gramme.model.document.compat;
 
 import dev.gramme.model.document.JsonReader;
 import dev.gramme.model.document.Leaf;
-import dev.gramme.model.document.RefusedChangeException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableMap;
@@ -89,24 +88,6 @@ final class DocumentView {
             }
         }
         return null;
-    }
-
-    /**
-     * Returns one field or element as JSON, with all that is within it; empty if there is none.
-     *
-     * @throws RefusedChangeException if a step into an array is not a position
-     */
-    String toJson(String path) {
-        String array = arrayAround(path);
-        if (array != null) {
-            return JsonReader.within(toJson(array), array, path);
-        }
-        SortedMap<String, FieldView> within = fields.subMap(path, Leaf.endOf(path));
-        StringBuilder json = new StringBuilder();
-        if (!within.isEmpty()) {
-            write(path, within, json, new ShownTexts());
-        }
-        return json.toString();
     }
 
     /** @param shown is filled with the texts of parts that the JSON contains */

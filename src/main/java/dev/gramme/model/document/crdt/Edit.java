@@ -25,10 +25,6 @@ record Edit(List<Removal> removals, List<At<Part>> writes, List<At<Run>> increme
         return new Edit(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }
 
-    boolean writesNothing() {
-        return writes.isEmpty() && increments.isEmpty();
-    }
-
     /**
      * Removes the parts that the change hits, and adds its own. {@link Document} does the same for increments.
      *

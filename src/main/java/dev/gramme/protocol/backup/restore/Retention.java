@@ -71,12 +71,9 @@ public record Retention(Duration age, int minimum, boolean acceptsLoss) {
             return clusterId != null && !clusterId.equals(later.clusterId);
         }
 
-        /** A backup of all members can stand in for one of any single node, but not the other way round. */
+        /** Whether this successor of the other backup promises all that it does. */
         private boolean isAsGoodAs(Backup other) {
-            return (scope.equals(other.scope) || isOfAllMembers)
-                    && isGood
-                    && (isOfAllMembers || !other.isOfAllMembers)
-                    && (isConsistent || !other.isConsistent);
+            return (isOfAllMembers || !other.isOfAllMembers) && (isConsistent || !other.isConsistent);
         }
     }
 

@@ -154,7 +154,7 @@ final class RingPlanner {
 
     /** Plans the transition in progress without the {@code dead} members: the others no longer wait for them. */
     ClusterCommandOutcome planExclusions(Proposal inProgress, SortedSet<NodeId> dead, List<StagedChange> staged) {
-        Ring target = inProgress.target();
+        Ring target = Objects.requireNonNull(inProgress.target());
         List<StagedChange> changes =
                 staged.stream().filter(c -> dead.contains(c.node())).toList();
         for (StagedChange change : changes) {
@@ -162,9 +162,6 @@ final class RingPlanner {
             if (rejection.isPresent()) {
                 return ClusterCommandOutcome.refused(rejection.get().reason());
             }
-        }
-        if (target == null) {
-            return ClusterCommandOutcome.refused("no change is in progress");
         }
         SortedSet<NodeId> excluded = inProgress.without(dead).excluded();
         List<String> warnings = new ArrayList<>();

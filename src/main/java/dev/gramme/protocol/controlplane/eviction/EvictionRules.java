@@ -74,7 +74,7 @@ record EvictionRules(
      * Whether the member may be evicted now. Unlike in {@link #isDue}, the period starts again with each ring change.
      */
     private boolean isOverdue(NodeId member) {
-        return timings.evicts() && cluster.isDown(member) && timers.hasBeenDown(member, timings.evictAfter());
+        return cluster.isDown(member) && timers.hasBeenDown(member, timings.evictAfter());
     }
 
     private EvictionStatus statusOf(Eviction eviction) {

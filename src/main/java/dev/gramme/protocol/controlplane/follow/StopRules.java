@@ -146,16 +146,12 @@ final class StopRules {
     /** Returns why this pod must wait for another owner before it restarts; empty if it need not. */
     private static Optional<Rejection> obstacleToRestart(NodeId owner, Situation situation) {
         PodStatus answer = situation.answers().get(owner);
-        if (!situation.cluster().isPresent(owner, answer)) {
+        if (answer == null || !situation.cluster().isPresent(owner, answer)) {
             // Another owner is down, so a restart would take a second replica away. But the rollout that restarts this
             // pod may be what repairs that owner, so wait only for a limited time.
             return situation.elapsed().longAbsent().contains(owner)
                     ? Optional.empty()
                     : Rejection.of(owner + ", another owner of its partitions, is down");
-        }
-        // The owner is up, but its version answers no polls, so nothing more can be learned by waiting.
-        if (answer == null) {
-            return Optional.empty();
         }
         // The owner is rebuilding its data, and needs this pod for that. But a rebuild needs all other owners, so it
         // may never end while a member is absent. Stop waiting for it once a member has been absent for long.

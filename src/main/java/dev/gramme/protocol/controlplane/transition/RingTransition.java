@@ -156,7 +156,7 @@ public final class RingTransition {
         }
         // The same change: only further exclusions are news. They are added, and the phase is kept.
         if (mine != null && mine.isSameChange(other)) {
-            if (mine.excluded().containsAll(other.excluded()) || mine.isWithdrawal()) {
+            if (mine.excluded().containsAll(other.excluded())) {
                 return false;
             }
             proposal = mine.without(other.excluded());
@@ -229,10 +229,7 @@ public final class RingTransition {
                 newEpoch();
             }
             case CONFIRM -> reach(Phase.READY);
-            case SETTLE -> {
-                Ring target = current.target();
-                settle(target == null ? settled : target);
-            }
+            case SETTLE -> settle(Objects.requireNonNull(current.target()));
         }
         topology = snapshot();
     }

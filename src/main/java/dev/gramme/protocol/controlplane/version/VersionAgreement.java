@@ -11,7 +11,6 @@ import dev.gramme.protocol.membership.MembershipEffects;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.Message.VersionReport;
 import dev.gramme.protocol.message.cluster.MemberDescriptor;
-import dev.gramme.protocol.message.cluster.MemberDescriptor.ServingState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -208,7 +207,6 @@ public final class VersionAgreement {
     }
 
     private boolean isUp(MemberDescriptor node) {
-        return node.id().equals(self)
-                || (swim.isAlive(node.id()) && node.servingState() != ServingState.LEAVING_FOR_RESTART);
+        return node.id().equals(self) || swim.isAlive(node.id());
     }
 }
