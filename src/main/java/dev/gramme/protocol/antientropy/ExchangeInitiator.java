@@ -331,10 +331,11 @@ public final class ExchangeInitiator {
 
     private void ended(Exchange exchange, EventContext event) {
         ExchangeReport report = exchange.report(event);
-        if (exchange.bucket == null) {
-            schedule.ended(exchange.partitionPeer, report.status(), exchange.hasReceivedAll(), event.nanos());
-        } else {
+        boolean hasReceivedAllBuckets = exchange.hasReceivedAll() && exchange.bucket == null;
+        if (exchange.bucket != null && report.status().isComplete()) {
             schedule.keepDue(exchange.partitionPeer);
+        } else {
+            schedule.ended(exchange.partitionPeer, report.status(), hasReceivedAllBuckets, event.nanos());
         }
         partitionRebuild.ended(
                 exchange.partitionPeer,
@@ -344,7 +345,7 @@ public final class ExchangeInitiator {
                 exchange.hasReceivedAll(),
                 event.cluster().view().topology(),
                 event.nanos());
-        if (exchange.hasReceivedAll() && exchange.bucket == null) {
+        if (hasReceivedAllBuckets) {
             caughtUpNanos.put(exchange.partitionPeer, exchange.beganNanos);
         }
         ExchangeSchedule.Request requested = exchange.requested;

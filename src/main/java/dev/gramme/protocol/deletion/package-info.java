@@ -22,7 +22,7 @@
  *       left. For any other actor, the times of its versions decide. That concerns a node that was down at the
  *       beginning or has joined since, and the actors on the other side of a restart. Only an actor that resumes after
  *       a clean shutdown spans one, and it is not reported until it has resumed. If a member does not answer, the
- *       delete waits out the usual skew of the clocks. A restart takes longer than that skew anyway.
+ *       delete waits out the usual skew of the clocks.
  *   <li>In a last-write-wins bucket the latest version wins, whatever its writer has seen. So the tombstones carry the
  *       time at which the delete began, and lose to later writes ({@link DeleteJob}).
  * </ul>

@@ -141,18 +141,20 @@ record Join(Document one, Document other) {
         return part.kind() != Kind.APPENDED && !seenByOpposite.covers(part.dot()) && hasEqual(opposite, part, seen);
     }
 
-    /** @param seen by the part's side. An array or a counter that it has not seen is no original, but came later */
+    /** @param seen by the part's side. What it has not seen is no original, but came later */
     private static boolean hasEqual(Field field, Part part, CausalContext seen) {
         if (part.kind() == Kind.OBJECT) {
             return field.has(Kind.OBJECT) || field.hasFields();
         }
+        boolean hasSeenPart = field.parts.stream().anyMatch(each -> seen.covers(each.dot()));
         if (part.text().isEmpty()) {
-            return hasElements(field) && field.parts.stream().anyMatch(each -> seen.covers(each.dot()));
+            return hasSeenPart && hasElements(field);
         }
         boolean hasSeenCounter = field.counter.runs().stream()
-                .anyMatch(run -> run.from().counter() < seen.contiguousCounterOf(run.actor()));
+                .anyMatch(run ->
+                        run.from().counter() < seen.contiguousCounterOf(run.actor()) || seen.covers(run.lastDot()));
         return (part.kind() == Kind.VALUE && hasSeenCounter)
-                || field.parts.stream().anyMatch(each -> each.hash() == part.hash());
+                || (hasSeenPart && field.parts.stream().anyMatch(each -> each.hash() == part.hash()));
     }
 
     private static boolean hasElements(Field field) {

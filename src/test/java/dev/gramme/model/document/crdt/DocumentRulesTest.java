@@ -504,8 +504,10 @@ class DocumentRulesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            {'set':{'/l':['x']}} | {'remove':['/z']} | {'set':{'/l':[1,2]}}    | {'l':[1,2]}
-            {'set':{'/n':5}}     | {'remove':['/n']} | {'increment':{'/n':1}} | {'n':1}
+            {'set':{'/l':['x']}} | {'remove':['/z']} | {'set':{'/l':[1,2]}}     | {'l':[1,2]}
+            {'set':{'/v':['x']}} | {'remove':['/z']} | {'set':{'/v':'x'}}       | {'v':'x'}
+            {'set':{'/v':['x']}} | {'remove':['/z']} | {'set':{'/v':['y','x']}} | {'v':['y','x']}
+            {'set':{'/n':5}}     | {'remove':['/n']} | {'increment':{'/n':1}}   | {'n':1}
             """)
     void what_has_replaced_a_resent_change_stays_when_both_sides_have_forgotten_it(
             String resent, String next, String last, String expected) {
