@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Tracks which writes the replicas of one key had room for under the seed's limits, going by the states that they have
@@ -61,6 +62,9 @@ final class KeyMemory {
     private record Meeting(NodeId node, Dot held, Dot replaced) {}
 
     private final Map<Dot, Birth> births = new LinkedHashMap<>();
+    /** The documents from which an erasure has dropped old changes, with the time when each was first stored. */
+    private final Map<Version, Long> revisions = new LinkedHashMap<>();
+
     private final Map<Bytes, List<Birth>> byIdempotencyKey = new HashMap<>();
     private final Map<Dot, StoredChanges> logs = new HashMap<>();
     private final Set<Meeting> meetings = new HashSet<>();
@@ -88,6 +92,9 @@ final class KeyMemory {
         for (Version sibling : state.siblings()) {
             if (!births.containsKey(sibling.dot())) {
                 add(new Birth(sibling, before, state.context(), resent, nowNanos, forgottenTime));
+            } else if (sibling.content().isOfDocument()
+                    && sibling.time() > birthOf(sibling.dot()).version.time()) {
+                revisions.putIfAbsent(sibling, nowNanos);
             }
             for (Birth twin : versionsOf(sibling.content().idempotencyKey())) {
                 Dot dot = twin.version.dot();
@@ -122,6 +129,15 @@ final class KeyMemory {
 
     List<Birth> versionsOf(Bytes idempotencyKey) {
         return byIdempotencyKey.getOrDefault(idempotencyKey, List.of());
+    }
+
+    /** Returns the logs of all versions and revisions that were stored by this time. */
+    Stream<StoredChanges> logsUntil(long nanos) {
+        return Stream.concat(
+                births.values().stream().filter(birth -> birth.atNanos <= nanos).map(this::logOf),
+                revisions.entrySet().stream()
+                        .filter(revision -> revision.getValue() <= nanos)
+                        .map(revision -> StoredChanges.of(revision.getKey())));
     }
 
     StoredChanges logOf(Birth birth) {

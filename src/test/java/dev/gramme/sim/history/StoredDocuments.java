@@ -65,10 +65,9 @@ public final class StoredDocuments {
      * conversion of a document of 0.9 drops all.
      */
     public boolean isOutdated(Key key, CausalContext context, long untilNanos) {
-        KeyMemory memory = forgetting.memoryOf(key);
-        return memory.births().stream()
-                .filter(birth -> birth.atNanos() <= untilNanos)
-                .map(memory::logOf)
+        return forgetting
+                .memoryOf(key)
+                .logsUntil(untilNanos)
                 .anyMatch(log -> !context.covers(
                         !log.isCurrentForm() && untilNanos >= conversionNanos ? log.context() : log.forgotten()));
     }
