@@ -91,7 +91,8 @@ final class BulkDeleteMutants {
                     IntStream.range(0, last.size()).mapToLong(last::actor).toArray();
             long[] counters = new long[actors.length];
             Arrays.fill(counters, Long.MAX_VALUE);
-            return new DataEffect.Answer(request, new ListOutcome.Dots(CausalContext.of(actors, counters), dots.isComplete()));
+            return new DataEffect.Answer(
+                    request, new ListOutcome.Dots(CausalContext.of(actors, counters), dots.isComplete()));
         }
     }
 }
