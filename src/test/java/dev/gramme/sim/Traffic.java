@@ -182,13 +182,20 @@ final class Traffic {
     }
 
     void checkDropsAfterRemoval() {
-        report.accept(DropsLeaveNothing.class, droppedBucket.checker().awaitDropsAfterRemoval());
+        reportDrops(droppedBucket.checker().awaitDropsAfterRemoval());
+    }
+
+    /** Few seeds drop a bucket, and a campaign without one must not count the checker as idle. */
+    private void reportDrops(List<String> findings) {
+        if (cluster.scenario().has(Feature.DROPPED_BUCKET)) {
+            report.accept(DropsLeaveNothing.class, findings);
+        }
     }
 
     /** The cluster must have converged. */
     void checkFeatures() {
         report.accept(NamesReachLiveTables.class, tableNames.findings());
-        report.accept(DropsLeaveNothing.class, droppedBucket.checker().findings());
+        reportDrops(droppedBucket.checker().findings());
         report.accept(NoLockIsLeft.class, NoLockIsLeft.await(cluster));
         report.accept(TransactionsAreSerializable.class, bank.auditAndCheck());
         report.accept(LocalIndexesAreConsistent.class, localIndexes.violations());
