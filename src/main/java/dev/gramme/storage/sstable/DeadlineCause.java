@@ -1,7 +1,7 @@
 package dev.gramme.storage.sstable;
 
 /**
- * What happens to a key at one of its {@link Deadlines}.
+ * The reason for one of a key's {@link Deadlines}.
  *
  * @param code as it is stored
  */

@@ -141,7 +141,7 @@ record Join(Document one, Document other) {
         return part.kind() != Kind.APPENDED && !seenByOpposite.covers(part.dot()) && hasEqual(opposite, part, seen);
     }
 
-    /** @param seen by the part's side. What it has not seen is no original, but came later */
+    /** @param seen by the part's side. A part or counter that it has not seen is no original */
     private static boolean hasEqual(Field field, Part part, CausalContext seen) {
         if (part.kind() == Kind.OBJECT) {
             return field.has(Kind.OBJECT) || field.hasFields();
