@@ -85,7 +85,8 @@ public final class ReplicaChanges {
                 List.of(List.of(ClusterCommand.Stage.replicas(replicas))),
                 contact::equals,
                 () -> attempt != attempts || isProposed(replicas)));
-        if (dice.chance(0.3)) {
+        // N can't change while a member is evicted, and the cancels would withdraw each attempt of it to rejoin.
+        if (dice.chance(0.3) && cluster.rings().settled().evicted() == null) {
             ringChanges.whenChanging(
                     () -> cluster.timeline().after(dice.exponential(300 * Timeline.MILLI), operator::cancel));
         }
