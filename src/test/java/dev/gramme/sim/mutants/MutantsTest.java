@@ -29,6 +29,8 @@ class MutantsTest {
             Map.entry(Mutant.ASKS_ONLY_OLD_OWNERS_OF_SITE, 70L),
             Map.entry(Mutant.PAIRS_OWNERS_ACROSS_SITES, 4L),
             Map.entry(Mutant.WRITES_PAST_LOCKS, 2L),
+            Map.entry(Mutant.MISSES_KEYS_TO_DELETE, 4L),
+            Map.entry(Mutant.FORGETS_CANCELLATIONS, 3L),
             Map.entry(Mutant.FORGETS_WHAT_DELETES_HAVE_SEEN, 5L),
             Map.entry(Mutant.ACKNOWLEDGES_DELTAS_WITHOUT_BASE, 4L),
             Map.entry(Mutant.REFUSES_UNEXPIRED_DOCUMENTS, 2L),
