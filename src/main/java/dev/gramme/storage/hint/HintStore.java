@@ -45,6 +45,9 @@ public final class HintStore implements Hints {
     private final int partitions;
     /** The entries of {@link #recent} that are no removals. */
     private final AtomicLong recentHints = new AtomicLong();
+
+    /** Counts each flush once the file shows its changes, and before they leave memory. */
+    private final AtomicLong flushes = new AtomicLong();
     /** Changes that the file does not hold yet: the bytes of a {@link MemtableEntry}, by the key in the file. */
     private final PackedMap recent;
 
@@ -289,9 +292,15 @@ public final class HintStore implements Hints {
     }
 
     private List<HintId> idsFrom(HintId start, int limit) {
-        List<HintId> ids = recentIds(start, limit);
-        // Adds the file's hints to ids, except those that a change in memory has replaced or removed.
-        file.first(start, limit, id -> recent.get(StateKeys.of(id), /* maxBytes= */ 0) == null, ids);
+        List<HintId> ids;
+        long flushesBefore;
+        // A flush may take a removal out of memory while the file's earlier version is being read. Then read again.
+        do {
+            flushesBefore = flushes.get();
+            ids = recentIds(start, limit);
+            // Adds the file's hints to ids, except those that a change in memory has replaced or removed.
+            file.first(start, limit, id -> recent.get(StateKeys.of(id), /* maxBytes= */ 0) == null, ids);
+        } while (flushesBefore != flushes.get());
         return ids.stream().sorted().distinct().limit(limit).toList();
     }
 
@@ -383,6 +392,7 @@ public final class HintStore implements Hints {
         // Only entries up to this sequence number leave memory afterwards. Later ones may have missed the write.
         long sequenceNumber = recent.sequenceNumber();
         file.write(recent.entries(PackedMap.WHOLE));
+        flushes.incrementAndGet();
         for (PackedMap.Entry entry : recent.entries(MemtableEntry.HEADER_BYTES)) {
             if (recent.remove(entry.key(), sequenceNumber) && !new MemtableEntry(entry.value()).isRemoval()) {
                 recentHints.decrementAndGet();
