@@ -461,6 +461,51 @@ class ClusterAdminTest {
         assertEquals(locked.target(), agreement.topology().settled());
     }
 
+    @Test
+    void a_change_that_only_another_member_has_locked_is_neither_cancelled_nor_replaced() {
+        assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
+        commit();
+        Proposal locked = proposal();
+        publishesPhase(N4, locked.id(), Phase.LOCKED);
+        assertEquals(Phase.PREPARED, agreement.topology().phase());
+
+        assertContains(ask(new ClusterCommand.Cancel()).refusal(), "about to complete");
+        assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 300, null));
+        assertContains(ask(new ClusterCommand.Plan()).refusal(), "about to complete");
+        assertEquals(locked, proposal());
+
+        publishesPhase(N4, locked.id(), Phase.RECEIVED);
+        assertEquals("", ask(new ClusterCommand.Cancel()).refusal());
+    }
+
+    @Test
+    void nothing_is_committed_while_another_member_has_locked_an_unknown_change() {
+        Proposal.Id unknown = new Proposal.Id(1, N4, 7);
+        publishesPhase(N4, unknown, Phase.LOCKED);
+        assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
+
+        assertContains(ask(new ClusterCommand.Commit(plan().id())).refusal(), "n4 has locked a change");
+        assertNull(agreement.table().proposal());
+
+        publishesPhase(N4, unknown, Phase.RECEIVED);
+        commit();
+    }
+
+    @Test
+    void a_change_is_not_cancelled_while_another_member_has_locked_a_higher_one() {
+        assertEquals("", stage(StagedChange.Kind.WEIGHT, N2, 200, null));
+        commit();
+        Proposal lower = proposal();
+        publishesPhase(N4, new Proposal.Id(lower.number(), N4, 7), Phase.LOCKED);
+
+        assertContains(ask(new ClusterCommand.Cancel()).refusal(), "n4 has locked a change");
+        assertEquals(lower, agreement.table().proposal());
+    }
+
+    private void publishesPhase(NodeId node, Proposal.Id proposal, Phase phase) {
+        publishes(node, "zone-1", 100, new TransitionProgress(1, proposal, phase, 0, 0, 0, 0));
+    }
+
     private String waitingFor() {
         return agreement.status(descriptors, liveness, NOW).waitingFor().toString();
     }

@@ -40,6 +40,7 @@ class SizeFollowerTest implements SizeFollower.Out {
     private SizeFollower follower;
     private WantedSize size;
     private boolean isTerminating;
+    private boolean isEmpty;
     private boolean hasSites;
     private int wantedReplicas;
     private Proposal proposal;
@@ -181,6 +182,68 @@ class SizeFollowerTest implements SizeFollower.Out {
     }
 
     @Test
+    void a_surplus_pod_without_data_does_not_stop_while_it_is_in_the_ring() {
+        terminateFourthPod();
+        isEmpty = true;
+        assertThat(after(1_000).mayStop()).isFalse();
+    }
+
+    @Test
+    void a_pod_that_has_left_the_ring_stops_only_when_it_has_handed_off_its_data() {
+        terminateFourthPod();
+        settleWithoutFourthPod(0, 1, 2, 3);
+        assertThat(after(1_000).mayStop()).isFalse();
+        isEmpty = true;
+        assertThat(after(1).mayStop()).isTrue();
+    }
+
+    @Test
+    void a_pod_that_has_left_the_ring_stops_only_when_all_members_have_confirmed_that() {
+        terminateFourthPod();
+        settleWithoutFourthPod(0, 1, 3);
+        isEmpty = true;
+        assertThat(Rejection.toText(after(1_000).stopObstacle())).contains("g-2 has not confirmed");
+        publishSettledRing(2);
+        assertThat(after(1).mayStop()).isTrue();
+    }
+
+    @Test
+    void a_pod_that_has_left_the_ring_waits_ten_minutes_for_the_confirmation_of_a_member_that_is_down() {
+        terminateFourthPod();
+        settleWithoutFourthPod(0, 1, 3);
+        isEmpty = true;
+        liveness.put(PODS.pod(2), Liveness.DOWN);
+        assertThat(after(600).mayStop()).isFalse();
+        assertThat(after(1).mayStop()).isTrue();
+    }
+
+    @Test
+    void an_empty_surplus_pod_outside_the_ring_waits_until_the_size_is_stable() {
+        start(3, 3);
+        run(3, "a");
+        size = WantedSize.of(4);
+        after(1);
+        size = WantedSize.of(3);
+        isTerminating = true;
+        isEmpty = true;
+        assertThat(after(10).mayStop()).isFalse();
+        assertThat(after(1).mayStop()).isTrue();
+    }
+
+    @Test
+    void a_surplus_pod_without_a_ring_does_not_stop_while_another_pod_knows_one() {
+        start(3, 0);
+        IntStream.range(0, 4).forEach(pod -> run(pod, "a"));
+        size = WantedSize.of(3);
+        isTerminating = true;
+        isEmpty = true;
+        answers(0, 3, Stage.RUNNING, true);
+        assertThat(after(20).mayStop()).isFalse();
+        unusualAnswers.clear();
+        assertThat(after(1).mayStop()).isTrue();
+    }
+
+    @Test
     void no_node_is_moved_to_another_site() {
         hasSites = true;
         start(0, 3);
@@ -303,6 +366,23 @@ class SizeFollowerTest implements SizeFollower.Out {
         assertThat(Rejection.toText(after(1).readyObstacle())).contains("Scale up again to 6");
     }
 
+    private void terminateFourthPod() {
+        start(3, 4);
+        size = WantedSize.of(3);
+        isTerminating = true;
+    }
+
+    private void settleWithoutFourthPod(int... informedPods) {
+        List<RingMember> three =
+                PODS.wanted(3).stream().map(id -> new RingMember(id, "a", 100)).toList();
+        ring = Claim.change(ring, three);
+        IntStream.of(informedPods).forEach(this::publishSettledRing);
+    }
+
+    private void publishSettledRing(int pod) {
+        run(pod, "a", new TransitionProgress(ring.version(), null, null, 0, 0, 0, 0));
+    }
+
     private void proposeFourthPod() {
         List<RingMember> four =
                 PODS.wanted(4).stream().map(id -> new RingMember(id, "a", 100)).toList();
@@ -321,6 +401,10 @@ class SizeFollowerTest implements SizeFollower.Out {
     }
 
     private void run(int pod, String zone) {
+        run(pod, zone, TransitionProgress.NONE);
+    }
+
+    private void run(int pod, String zone, TransitionProgress progress) {
         NodeId id = PODS.pod(pod);
         descriptors.put(
                 id,
@@ -337,7 +421,7 @@ class SizeFollowerTest implements SizeFollower.Out {
                         MessageCodec.FORMAT,
                         "",
                         0,
-                        TransitionProgress.NONE));
+                        progress));
         liveness.put(id, Liveness.UP);
     }
 
@@ -355,7 +439,7 @@ class SizeFollowerTest implements SizeFollower.Out {
 
     private void observe() {
         nowNanos += TimeUnit.SECONDS.toNanos(1);
-        follower.observed(new PodObservation(size, isTerminating, true, false, 0), cluster(), nowNanos, this);
+        follower.observed(new PodObservation(size, isTerminating, true, isEmpty, 0), cluster(), nowNanos, this);
     }
 
     private void answerAll() {

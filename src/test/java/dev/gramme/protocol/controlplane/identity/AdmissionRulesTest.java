@@ -49,6 +49,44 @@ class AdmissionRulesTest {
         assertThat(admits(OTHER_ID, ring.version())).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "true, 1, true, true",
+        // This cluster has never run a version without ids.
+        "false, 1, true, false",
+        // The sender has a later ring, which would have come with the id.
+        "true, 2, true, false",
+        // The sender is a member of its own ring, but not of this one.
+        "true, 1, false, false"
+    })
+    void a_directory_from_before_cluster_ids_is_admitted_only_if_it_fits_the_history_of_the_cluster(
+            boolean predatesIds, long ringVersion, boolean isListed, boolean isAdmitted) {
+        Ring ours = isListed ? ring : Claim.first(8, 3, List.of(new RingMember(SELF, "z", 100)));
+        ClusterIdentity identity = ClusterIdentity.NONE.withId(ID);
+        AdmissionRules rules = new AdmissionRules(
+                SELF, Topologies.settled(ours), predatesIds ? identity.predatingIds() : identity, /* isEmpty= */ false);
+        Set<IdentityReport.Fact> facts = Set.of(IdentityReport.Fact.PREDATES_IDS, IdentityReport.Fact.MEMBER);
+        IdentityReport theirs = new IdentityReport(0, ClusterVersion.V0_9, ringVersion, ring.hash(), facts, 0, "");
+        List<AdmissionRules.Witness> witnesses = List.of(new AdmissionRules.Witness(new NodeId("n3"), 2, true));
+
+        assertThat(rules.rejection(CALLER, theirs, () -> witnesses).isEmpty()).isEqualTo(isAdmitted);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, true", "2, false", "3, true", "3, false"})
+    void a_node_with_the_same_cluster_id_is_refused_if_it_has_another_ring_of_a_version_that_was_used_here(
+            long ringVersion, boolean isSameRing) {
+        Ring second = Claim.change(ring, 2, ring.members().values());
+        Ring third = Claim.change(second, 3, ring.members().values());
+        ClusterIdentity identity =
+                ClusterIdentity.NONE.withId(ID).withRing(second).withRing(third);
+        AdmissionRules rules = new AdmissionRules(SELF, Topologies.settled(third), identity, /* isEmpty= */ false);
+        long hash = (ringVersion == 2 ? second : third).hash() + (isSameRing ? 0 : 1);
+        IdentityReport theirs = new IdentityReport(ID, ClusterVersion.V1_0, ringVersion, hash, Set.of(), 0, "");
+
+        assertThat(rules.rejection(CALLER, theirs, List::of).isEmpty()).isEqualTo(isSameRing);
+    }
+
     @Test
     void a_missed_ring_needs_a_majority_of_the_members_as_witnesses() {
         assertThat(admits(ID, 2, "n2", "n3", "outsider")).isFalse();

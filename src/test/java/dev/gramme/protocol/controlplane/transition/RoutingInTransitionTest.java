@@ -18,6 +18,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.PreferenceList;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.PurgeFence;
 import dev.gramme.model.version.VersionSet;
@@ -29,7 +30,11 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Which nodes a request asks during a transition, and how many must answer. n4 joins the ring of n1, n2 and n3, and
@@ -140,6 +145,35 @@ class RoutingInTransitionTest {
                 4,
                 nodes.view(stayingOwner).forWrites(partition).primaryCount(),
                 "writes go to both rings until the new one is settled");
+    }
+
+    @ParameterizedTest
+    @CsvSource({", false", "PREPARED, false", "RECEIVED, false", "LOCKED, true", "READY, true"})
+    void an_owner_counts_for_a_strict_read_by_the_proposed_ring_only_once_it_is_locked(
+            @Nullable Phase phase, boolean counts) {
+        Key key = startTransition();
+        assertInstanceOf(PutOutcome.Written.class, put(four.id(1), key, 2, true));
+        NodeId reader = stayingOwners(key).getFirst();
+        four.setPhase(reader, Phase.READY, true, new BitSet());
+        four.setPhase(joiningNode, Phase.READY, true, four.gainedPartitions(joiningNode));
+        four.setPhase(stayingOwners(key).getLast(), phase, true, new BitSet());
+
+        GetOutcome outcome = nodes.get(reader, key, options(3, 0, true, 1_000));
+
+        assertEquals(counts, outcome instanceof GetOutcome.Read, outcome.toString());
+    }
+
+    @ParameterizedTest
+    @EnumSource(Phase.class)
+    void a_former_owner_answers_by_the_settled_ring_but_never_by_the_proposed_one(Phase phase) {
+        Key key = startTransition();
+        int partition = four.settled.partitionOf(key);
+        NodeId formerOwner = formerOwner(key);
+        four.setPhase(formerOwner, phase, true, new BitSet());
+        Topology topology = nodes.view(formerOwner).topology();
+
+        assertTrue(topology.mayAnswerFor(formerOwner, partition, four.settled.version()));
+        assertFalse(topology.mayAnswerFor(formerOwner, partition, four.target().version()));
     }
 
     private List<NodeId> owners(NodeId at, int partition) {

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketQuorum;
+import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.Quorum;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterVersion;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Liveness;
@@ -14,7 +16,9 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.coordinator.PeerLatency;
+import dev.gramme.protocol.coordinator.QuorumRules;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,16 +72,32 @@ class PutsInSitesTest {
     @CsvSource({"r1 o1 r2 o2 r3 o3, 2", "r1 o1 p1, 1", "r1 o1 p1 r2 o2 r3 o3, 1"})
     void a_local_write_may_lie_on_the_majority_of_the_smallest_site_alone(String names, int copies) {
         List<NodeId> owners = nodes(names.split(" "));
-        SortedMap<NodeId, RingMember> members = new TreeMap<>();
-        owners.forEach(id -> members.put(id, new RingMember(id, id.name().substring(0, 1), 100)));
-        Topology topology = Topologies.settled(new Ring(1, owners.size(), members, List.of(owners)));
-        Sites sites = Sites.of(topology, SELF, "", 120);
-        ClusterView view = new ClusterView(
-                topology, new TreeMap<>(), new TreeSet<>(), ClusterVersion.V1_0, new TreeMap<>(), true, sites);
+        ClusterView view = viewOf(owners, 120);
         BucketProperties bucket = BucketProperties.defaults("b", owners.size());
 
         assertThat(bucket.withQuorum(BucketQuorum.LOCAL).leastReplicas(view)).isEqualTo(copies);
         assertThat(bucket.leastReplicas(view)).isEqualTo(bucket.w());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"MERGE, true, 120, 3", "MERGE, true, 0, 2", "MERGE, false, 120, 2", "STRONG, true, 120, 2"})
+    void a_strict_listing_of_an_always_writable_table_meets_a_write_that_only_one_site_has(
+            ConflictPolicy policy, boolean isTable, int roundTripMillis, int askedOwners) {
+        ClusterView view = viewOf(nodes("r1", "o1", "p1"), roundTripMillis);
+        BucketProperties plain = BucketProperties.builder("b").policy(policy).build();
+        BucketProperties bucket = isTable ? plain.with(new TableDefinition("{}", false)) : plain;
+        RequestOptions strict = RequestOptions.DEFAULT.withQuorum(Quorum.STRICT);
+
+        assertThat(QuorumRules.ofListing(strict, bucket, view, 0)).isEqualTo(askedOwners);
+    }
+
+    private static ClusterView viewOf(List<NodeId> owners, int roundTripMillis) {
+        SortedMap<NodeId, RingMember> members = new TreeMap<>();
+        owners.forEach(id -> members.put(id, new RingMember(id, id.name().substring(0, 1), 100)));
+        Topology topology = Topologies.settled(new Ring(1, owners.size(), members, List.of(owners)));
+        Sites sites = Sites.of(topology, SELF, "", roundTripMillis);
+        return new ClusterView(
+                topology, new TreeMap<>(), new TreeSet<>(), ClusterVersion.V1_0, new TreeMap<>(), true, sites);
     }
 
     @Test
