@@ -12,7 +12,14 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topologies;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
+import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -40,11 +47,14 @@ import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.outbox.MemoryOutbox;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -229,6 +239,54 @@ class NoticesTest implements PartialEffects {
         notices.flush(SELF, new ShardMessage.Flush(1, SHARD, 1, stage, List.of()), atSecond(0));
 
         assertThat(sent).hasSize(answers);
+    }
+
+    @Test
+    void a_member_that_lags_in_a_ring_change_answers_a_final_flush_only_after_a_notice_that_it_defers_meanwhile() {
+        Ring target = beginLeaveOfOtherOwners(Phase.READY).latest();
+        ShardMessage.Flush flush =
+                new ShardMessage.Flush(1, SHARD, target.version(), ShardMessage.Flush.Stage.HINTS, List.of());
+        notices.flush(SELF, flush, atSecond(0));
+        Message.KeyState own = new Message.KeyState(Key.of("b", "k"), /* digest= */ 0, documentOf(7));
+        notices.announceAfterChange(FiveNodes.PARTITION, List.of(own), atSecond(0));
+        assertThat(sent).isEmpty();
+
+        cluster = cluster.withView(Views.of(target, cluster.view().liveness()));
+        notices.clusterChanged();
+        notices.tick(atSecond(1));
+        assertThat(sent).singleElement().isInstanceOf(ShardMessage.Changed.class);
+
+        long id = ((ShardMessage.Changed) sent.getFirst()).id();
+        requests.replied(
+                SHARD.publisher(cluster.view()), new Message.ReplicaPutReply(id, ReplicaStatus.OK), atSecond(1));
+        notices.flush(SELF, flush, atSecond(1));
+        notices.tick(atSecond(2));
+        assertThat(sent).endsWith(new ShardMessage.Flushed(1, SHARD, 0, 1, true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"PREPARED, true", "READY, false"})
+    void an_incomplete_new_owner_vouches_for_its_notices_only_until_the_ring_change_may_have_ended_elsewhere(
+            Phase phase, boolean isComplete) {
+        Topology topology = beginLeaveOfOtherOwners(phase);
+        IntStream.range(0, topology.settled().partitions())
+                .filter(partition -> topology.gains(SELF, partition))
+                .forEach(incomplete::add);
+
+        notices.flush(SELF, new ShardMessage.Flush(1, SHARD, topology.latest().version()), atSecond(0));
+
+        assertThat(sent).containsExactly(new ShardMessage.Flushed(1, SHARD, 0, 1, isComplete));
+    }
+
+    private Topology beginLeaveOfOtherOwners(Phase phase) {
+        Ring ring = cluster.view().ring();
+        List<RingMember> staying = Stream.concat(Stream.of(SELF), FiveNodes.OTHERS.stream())
+                .map(ring.members()::get)
+                .toList();
+        Proposal proposal = new Proposal(1, SELF, ring.version(), Claim.change(ring, 3, staying), new TreeSet<>());
+        Topology topology = Topologies.of(1, ring, proposal, phase, true, new BitSet());
+        cluster = cluster.withView(Views.of(topology, cluster.view().liveness()));
+        return topology;
     }
 
     @Test

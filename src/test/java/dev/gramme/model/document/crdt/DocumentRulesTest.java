@@ -305,6 +305,27 @@ class DocumentRulesTest {
         assertBothShow("{'n':2}");
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void an_update_keeps_the_item_that_a_concurrent_scan_has_expired_although_both_sides_have_forgotten_them(
+            boolean isScanAtOne, boolean isScanFirst) {
+        Replica scanning = isScanAtOne ? one : two;
+        Replica updating = isScanAtOne ? two : one;
+        one.patch("{'set':{'/old':1}}");
+        sync();
+        Action expiry = Change.RENEWAL.asPatch(Bytes.EMPTY).withExpiry(Expiry.FORCED_MILLIS);
+        List<Runnable> changes = List.of(
+                () -> scanning.change(expiry, scanning.context(), true), () -> updating.patch("{'set':{'/new':2}}"));
+        (isScanFirst ? changes : changes.reversed()).forEach(Runnable::run);
+        one.forgetAll();
+        two.forgetAll();
+        assertThat(scanning.read()).isEmpty();
+
+        assertBothShow("{'new':2,'old':1}");
+        scanning.patch("{'set':{'/next':3}}");
+        assertBothShow("{'new':2,'next':3,'old':1}");
+    }
+
     private void expireAtBoth() {
         one.patch("{'set':{'/old':1}}");
         sync();

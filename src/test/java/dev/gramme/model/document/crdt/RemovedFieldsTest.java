@@ -7,9 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RemovedFieldsTest {
@@ -84,5 +91,48 @@ class RemovedFieldsTest {
         other.patch("{'set':{'/c':3}}");
         one.receive(other);
         assertEquals("{'a':1,'b':2,'c':3}", one.read().replace('"', '\''));
+    }
+
+    @Test
+    void a_sibling_that_is_not_json_stays_as_it_is_and_is_not_reported() {
+        one.patch("{'set':{'/passport':'secret','/name':'ann'}}");
+        one.patch("{'remove':['/passport']}");
+        Content text = Content.value(Bytes.utf8("not JSON"), "text/plain");
+        Version plain = new Version(new Dot(2, 1), HybridLogicalClock.firstOf(clock.wallMillis), text);
+        other.state = VersionSet.EMPTY.put(CausalContext.EMPTY, plain);
+        one.receive(other);
+        other.receive(one);
+
+        forget(one, clock.wallMillis + 1);
+        other.receive(one);
+
+        for (Replica replica : List.of(one, other)) {
+            assertThat(shown(replica, ConflictPolicy.MERGE)).containsExactlyInAnyOrder("{'name':'ann'}", "not JSON");
+            assertFalse(holds(replica, "secret"));
+            assertThat(RemovedFields.timesIn(replica.state, ConflictPolicy.MERGE))
+                    .isEmpty();
+        }
+    }
+
+    @Test
+    void siblings_keep_their_own_fields_in_a_bucket_that_no_longer_merges_them() {
+        one.patch("{'set':{'/a':'first'}}");
+        other.patch("{'set':{'/b':'second'}}");
+        one.patch("{'remove':['/a'],'set':{'/c':1}}");
+        other.patch("{'remove':['/b'],'set':{'/d':2}}");
+        one.state = one.state.merge(other.state);
+
+        long nowMillis = clock.wallMillis + 1;
+        one.state = RemovedFields.forget(one.state, ConflictPolicy.SIBLINGS, nowMillis, nowMillis);
+
+        assertThat(shown(one, ConflictPolicy.SIBLINGS)).containsExactlyInAnyOrder("{'c':1}", "{'d':2}");
+        assertFalse(holds(one, "first") || holds(one, "second"));
+        assertThat(shown(one, ConflictPolicy.MERGE)).containsExactly("{'c':1,'d':2}");
+    }
+
+    private List<String> shown(Replica replica, ConflictPolicy policy) {
+        return DocumentState.resolve(replica.state, policy, clock.wallMillis).values().stream()
+                .map(value -> value.content().value().text().replace('"', '\''))
+                .toList();
     }
 }
