@@ -2,31 +2,17 @@ package dev.gramme.protocol.deletion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.model.request.GetCommand;
-import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListCommand;
-import dev.gramme.model.request.ListOutcome;
-import dev.gramme.model.request.PutCommand;
-import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.Now;
-import dev.gramme.protocol.core.background.BackgroundWork;
-import dev.gramme.protocol.core.client.LocalClient;
 import dev.gramme.protocol.dataplane.MiniCluster;
-import dev.gramme.protocol.dataplane.background.BackgroundController;
-import dev.gramme.protocol.dataplane.background.BackgroundPace;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -39,49 +25,8 @@ class HintedValuesTest {
     private final List<NodeId> owners = cluster.owners(CART);
     private final List<NodeId> fallbacks =
             cluster.ids.stream().filter(id -> !owners.contains(id)).toList();
-    private final List<BooleanSupplier> callbacks = new ArrayList<>();
-    private final BackgroundDeletes deletes = new BackgroundDeletes(
-            owners.getFirst(),
-            cluster.ring.partitions(),
-            DeletionSettings.DEFAULT,
-            new Client(),
-            new BackgroundController(BackgroundPace.UNLIMITED).of(BackgroundWork.DELETES));
-
-    private final class Client implements LocalClient {
-        private <T> void await(Supplier<T> outcome, BiConsumer<T, Now> then) {
-            callbacks.add(() -> {
-                T found = outcome.get();
-                if (found != null) {
-                    then.accept(found, new Now(cluster.nanos(), cluster.wallMillis()));
-                }
-                return found != null;
-            });
-        }
-
-        @Override
-        public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
-            long request = cluster.send(owners.getFirst(), command);
-            await(() -> cluster.gets.get(request), then);
-        }
-
-        @Override
-        public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
-            long request = cluster.send(owners.getFirst(), command);
-            await(() -> cluster.puts.get(request), then);
-        }
-
-        @Override
-        public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
-            long request = cluster.send(owners.getFirst(), command);
-            await(() -> cluster.lists.get(request), then);
-        }
-
-        @Override
-        public void after(int millis, Consumer<Now> then) {
-            long dueMillis = cluster.wallMillis() + millis;
-            await(() -> cluster.wallMillis() >= dueMillis ? true : null, (isDue, now) -> then.accept(now));
-        }
-    }
+    private final MiniClusterClient client = new MiniClusterClient(cluster, owners.getFirst());
+    private final BackgroundDeletes deletes = client.deletes;
 
     @BeforeEach
     void two_fallbacks_have_a_value_that_they_do_not_deliver() {
@@ -95,17 +40,6 @@ class HintedValuesTest {
         assertThat(cluster.held(owners.getFirst(), CART).isEmpty()).isTrue();
     }
 
-    private void pass(int millis) {
-        for (int i = 0; i < millis; i += 20) {
-            cluster.sleep(20);
-            for (BooleanSupplier callback : List.copyOf(callbacks)) {
-                if (callback.getAsBoolean()) {
-                    callbacks.remove(callback);
-                }
-            }
-        }
-    }
-
     private void assertThatHintsBringNothing() {
         assertThat(deletes.running()).isEmpty();
         cluster.lost = flight -> false;
@@ -117,7 +51,7 @@ class HintedValuesTest {
     @Test
     void a_value_that_only_hints_have_is_deleted() {
         deletes.begin("id", KeyRange.all("carts"), answer -> {});
-        pass(8_000);
+        client.pass(8_000);
 
         assertThatHintsBringNothing();
     }
@@ -152,7 +86,7 @@ class HintedValuesTest {
         cluster.lost = deliveries.or(
                 flight -> flight.message() instanceof ListReply.Hinted && fallbacks.contains(flight.from()));
         deletes.begin("id", KeyRange.all("carts"), answer -> {});
-        pass(40_000);
+        client.pass(40_000);
         assertThat(deletes.running())
                 .singleElement()
                 .extracting(BackgroundDelete::problem)
@@ -160,7 +94,7 @@ class HintedValuesTest {
                 .contains("did not answer");
 
         cluster.lost = deliveries;
-        pass(8_000);
+        client.pass(8_000);
 
         assertThatHintsBringNothing();
     }

@@ -35,6 +35,8 @@ import dev.gramme.protocol.message.VoteRequest;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UnorderedWritesTest {
     private static final Key KEY = Key.of("b", "a/ü");
@@ -114,6 +116,30 @@ class UnorderedWritesTest {
 
         assertThat(MiniCluster.texts(nodes.held(owner, UnorderedWrites.keyOfCopy(KEY, DOT, nodes.ring))))
                 .containsExactly("stray");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_unordered_write_that_only_a_hint_has_survives_a_hint_of_the_agreed_state(boolean arrivesFirst) {
+        MiniCluster four = new MiniCluster(4, 3);
+        four.bucket("b", ConflictPolicy.STRONG);
+        NodeId owner = four.owners(KEY).getFirst();
+        four.put(owner, KEY, CausalContext.EMPTY, "agreed");
+        VersionSet unordered = Register.alone(new Version(DOT, STRONG_SINCE, UNORDERED));
+        List<VersionSet> states = List.of(unordered, four.held(owner, KEY));
+        four.down(owner);
+
+        long handover = (long) RequestOrigin.BACKGROUND.ordinal() << 44;
+        for (VersionSet state : arrivesFirst ? states : states.reversed()) {
+            Message hint = new Message.ReplicaPut(handover++, KEY, state, owner, PurgeFence.NONE);
+            four.deliver(four.owners(KEY).getLast(), four.nonOwner(KEY), hint);
+        }
+        four.heal();
+        four.sleep(5_000);
+
+        assertThat(MiniCluster.texts(four.held(owner, KEY))).containsExactly("agreed");
+        Key copy = UnorderedWrites.keyOfCopy(KEY, DOT, four.ring);
+        assertThat(MiniCluster.texts(four.get(owner, copy).visible())).containsExactly("stray");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.gramme.protocol.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.KeyCommand;
@@ -28,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Of a strong key and its version in a backup, the one that was written later stays. */
 class RestoredVersionsTest {
@@ -266,6 +268,46 @@ class RestoredVersionsTest {
         here.writeNothing();
 
         assertThat(here.restore(there.state, false)).isEqualTo("acknowledged");
+    }
+
+    /** Both sides get a lease for ten seconds, and only the backup has its renewal for a minute. */
+    private void renewOnlyInBackup() {
+        there.run(new Action.Put(content("holder").withExpiry(wallMillis + 10_000)), Preconditions.NONE);
+        here.state = there.state;
+        there.run(Change.RENEWAL.asPatch(Bytes.utf8("renewal")).withExpiry(wallMillis + 60_000), IF_PRESENT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_lease_lasts_as_long_as_its_renewal_in_the_backup(boolean hasExpiredHere) {
+        renewOnlyInBackup();
+        wallMillis += hasExpiredHere ? 20_000 : 0;
+        here.read();
+
+        here.restore(there.state, false);
+
+        wallMillis += 20_000;
+        assertThat(here.read()).isEqualTo("holder");
+        wallMillis += 40_000;
+        assertThat(here.read()).isEmpty();
+    }
+
+    @Test
+    void a_backup_from_before_a_renewal_does_not_shorten_the_lease() {
+        renewOnlyInBackup();
+
+        there.restore(here.state, true);
+
+        wallMillis += 20_000;
+        assertThat(there.read()).isEqualTo("holder");
+    }
+
+    @Test
+    void a_renewal_in_the_backup_does_not_revive_a_released_lease() {
+        renewOnlyInBackup();
+        here.delete();
+
+        assertThat(here.restore(there.state, true)).isEmpty();
     }
 
     @Test

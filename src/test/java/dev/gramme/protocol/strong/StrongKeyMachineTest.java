@@ -2,6 +2,7 @@ package dev.gramme.protocol.strong;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
@@ -291,6 +292,82 @@ class StrongKeyMachineTest {
 
         lease(WINDOW.strongSeconds() + 1, 3);
         assertEquals(0, lease(WINDOW.strongSeconds() + 2, 1));
+    }
+
+    /** Extends the value that has this dot until the given second. */
+    private static PutCommand renewal(Dot holder, long untilSeconds, String idempotencyKey) {
+        Action renewal = Change.RENEWAL.asPatch(Bytes.utf8(idempotencyKey));
+        return command(renewal.withExpiry(START_MILLIS + 1_000 * untilSeconds))
+                .withMode(Preconditions.replacing(holder));
+    }
+
+    private PutOutcome.Written written(long seconds, KeyCommand command) {
+        return assertInstanceOf(PutOutcome.Written.class, alone(seconds, command));
+    }
+
+    private String valueAt(long seconds) {
+        alone(seconds, new GetCommand(KEY, RequestOptions.DEFAULT));
+        return value();
+    }
+
+    @Test
+    void a_renewed_lease_keeps_its_tag_and_lasts_until_the_latest_expiry_that_was_granted() {
+        lease(0, 1);
+        Dot holder = StrongKeyMachine.versionOf(state).dot();
+
+        assertEquals(holder, written(1, renewal(holder, 10, "long")).dot());
+        written(2, renewal(holder, 5, "short"));
+
+        assertEquals("worker 1", valueAt(9));
+        assertEquals("", valueAt(10));
+    }
+
+    @Test
+    void the_retry_of_a_renewal_gets_the_first_answer_and_no_more_time() {
+        lease(0, 1);
+        Dot holder = StrongKeyMachine.versionOf(state).dot();
+        written(1, renewal(holder, 4, "renewal"));
+
+        PutOutcome.Written retry = written(3, renewal(holder, 6, "renewal"));
+
+        assertEquals(holder, retry.dot());
+        assertEquals(START_MILLIS + 4_000, retry.expiresMillis());
+        assertEquals("", valueAt(4));
+    }
+
+    @Test
+    void the_renewals_of_a_former_holder_neither_revive_its_lease_nor_extend_the_next_one() {
+        lease(0, 1);
+        Dot former = StrongKeyMachine.versionOf(state).dot();
+        written(1, renewal(former, 4, "renewal"));
+        assertRefused(Failure.CONDITION_FAILED, alone(4, renewal(former, 20, "late")));
+        lease(5, 2);
+
+        assertRefused(Failure.CONDITION_FAILED, alone(6, renewal(former, 20, "later")));
+        PutOutcome.Written retry = written(6, renewal(former, 20, "renewal"));
+
+        assertEquals(StrongKeyMachine.OUTDATED, retry.dot());
+        assertEquals(START_MILLIS + 4_000, retry.expiresMillis());
+        assertEquals("", valueAt(8));
+    }
+
+    @Test
+    void a_renewal_gives_no_expiry_to_a_value_without_one() {
+        Dot permanent = written(0, command(put("kept", "put"))).dot();
+
+        written(1, renewal(permanent, 4, "renewal"));
+
+        assertEquals("kept", valueAt(5));
+    }
+
+    @Test
+    void the_retry_of_a_renewal_does_not_return_a_text_as_a_document() {
+        lease(0, 1);
+        PutCommand renewal = renewal(StrongKeyMachine.versionOf(state).dot(), 4, "renewal")
+                .withMode(new Preconditions(/* returnsValue= */ true, Preconditions.Tags.ANY, null));
+        written(1, renewal);
+
+        assertNull(written(2, renewal).returnedValue());
     }
 
     @Test

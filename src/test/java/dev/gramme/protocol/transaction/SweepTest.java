@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.LoopPartitions;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
@@ -20,10 +21,16 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.WriteId;
+import dev.gramme.protocol.outbox.MemoryOutbox;
+import dev.gramme.protocol.outbox.Outbox;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SweepTest {
@@ -104,6 +111,39 @@ class SweepTest {
         assertThat(sweep.mayKnowDecision()).isTrue();
         sweep.tick(at(3_000), (found, lock) -> overdue.add(found));
         assertThat(overdue).containsExactly(key);
+    }
+
+    @Test
+    void an_abandoned_lock_beyond_the_limit_is_reported_once_another_lock_is_released() {
+        Dot dot = new Dot(7, 1);
+        Version version = new Version(dot, 1, Content.delete());
+        KeyLock lock = new KeyLock(STATUS.name(), dot, dot);
+        VersionSet locked = Register.proposed(Ballot.NONE, version, Bytes.EMPTY, lock, Bytes.EMPTY);
+        VersionSet released = Register.proposed(Ballot.NONE, version, Bytes.EMPTY, null, Bytes.EMPTY);
+        Sweep sweep = new Sweep((partition, key) -> locked);
+        MemoryOutbox notes = new MemoryOutbox();
+        Outbox outbox = new Outbox(notes, (partition, key) -> locked, LoopPartitions.ALL, 1);
+        outbox.addUrgent(sweep);
+        BiConsumer<Key, VersionSet> write = (key, state) -> notes.apply(
+                sweep.entriesFor(new Mutation.SetState(0, key, state), () -> locked, new WriteId(1), at(0)));
+        // The scan that follows the start ends here, so only the overflow can cause another one.
+        outbox.tick(at(0));
+        IntStream.range(0, Sweep.MAX_WATCHED).forEach(i -> write.accept(Key.of("bank", "k" + i), locked));
+        Key abandoned = Key.of("bank", "abandoned");
+        write.accept(abandoned, locked);
+        Set<Key> overdue = new HashSet<>();
+        outbox.tick(at(2_000));
+        sweep.tick(at(2_000), (key, found) -> overdue.add(key));
+        assertThat(overdue.contains(abandoned)).isFalse();
+
+        write.accept(Key.of("bank", "k0"), released);
+        EventContext later = at(3_000);
+        for (int page = 0; page < 1_000; page++) {
+            outbox.tick(later);
+        }
+        sweep.tick(at(5_000), (key, found) -> overdue.add(key));
+
+        assertThat(overdue.contains(abandoned)).isTrue();
     }
 
     private static EventContext at(long millis) {
