@@ -65,6 +65,10 @@ public final class BackupSchedule {
         return isRunning;
     }
 
+    public boolean isAnyUnfinished() {
+        return unfinished > 0;
+    }
+
     private void backUpAndCheck() {
         if (unfinished >= MAX_AT_ONCE) {
             return;

@@ -40,6 +40,7 @@ import java.util.function.Supplier;
  */
 public final class ClusterConverges {
     private static final long LIMIT_NANOS = 90 * Timeline.SECOND;
+    private static final long BACKUPS_NANOS = 300 * Timeline.SECOND;
     private static final long POLL_NANOS = Timeline.SECOND / 2;
 
     /** The time that a node has to store what a late duplicate carries. */
@@ -88,7 +89,7 @@ public final class ClusterConverges {
         long startNanos = timeline.nowNanos();
         BooleanSupplier hasTime = cluster.transferProgress().timeout(limitNanos);
         List<String> remaining = check.get();
-        while (!remaining.isEmpty() && hasTime.getAsBoolean()) {
+        while (!remaining.isEmpty() && (hasTime.getAsBoolean() || awaitsBackups(startNanos))) {
             operator.run();
             timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
             remaining = check.get();
@@ -97,6 +98,11 @@ public final class ClusterConverges {
         excused.forEach(partition -> cluster.history().tally().excused(getClass(), Excuse.NO_MAJORITY));
         String limit = History.seconds(timeline.nowNanos() - startNanos) + " after the last fault ";
         return remaining.stream().map(limit::concat).toList();
+    }
+
+    /** With tiny pages, the last scheduled backups can take minutes, and always have requests in flight. */
+    private boolean awaitsBackups(long startNanos) {
+        return cluster.backups().isAnyUnfinished() && cluster.timeline().nowNanos() - startNanos < BACKUPS_NANOS;
     }
 
     private List<String> remaining() {
