@@ -156,9 +156,15 @@ public final class UnorderedWrites {
      * only copy, whereas a majority of the owners has whatever was agreed on.
      */
     static VersionSet mergeHints(VersionSet one, VersionSet other) {
-        if (Register.isProposed(one) && Register.hasPlainValue(other)) {
+        if (Register.isProposed(one) && hasPlainWrite(other)) {
             return other;
         }
-        return Register.isProposed(other) && Register.hasPlainValue(one) ? one : one.mergeAndRemember(other);
+        return Register.isProposed(other) && hasPlainWrite(one) ? one : one.mergeAndRemember(other);
+    }
+
+    /** A delete counts too, but not the placeholder of an unwritten key. */
+    private static boolean hasPlainWrite(VersionSet state) {
+        return !Register.isProposed(state)
+                && state.siblings().stream().anyMatch(version -> !version.dot().equals(Register.NEVER_WRITTEN));
     }
 }

@@ -142,6 +142,32 @@ class UnorderedWritesTest {
         assertThat(MiniCluster.texts(four.get(owner, copy).visible())).containsExactly("stray");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void an_unordered_delete_that_only_a_hint_has_survives_a_hint_of_the_agreed_state(boolean arrivesFirst) {
+        MiniCluster four = new MiniCluster(4, 3);
+        four.bucket("b", ConflictPolicy.STRONG);
+        NodeId owner = four.owners(KEY).getFirst();
+        four.put(owner, KEY, CausalContext.EMPTY, "agreed");
+        VersionSet unordered = Register.alone(new Version(DOT, STRONG_SINCE, Content.delete()));
+        List<VersionSet> states = List.of(unordered, four.held(owner, KEY));
+        four.down(owner);
+
+        long handover = (long) RequestOrigin.BACKGROUND.ordinal() << 44;
+        for (VersionSet state : arrivesFirst ? states : states.reversed()) {
+            Message hint = new Message.ReplicaPut(handover++, KEY, state, owner, PurgeFence.NONE);
+            four.deliver(four.owners(KEY).getLast(), four.nonOwner(KEY), hint);
+        }
+        four.heal();
+        four.sleep(5_000);
+
+        assertThat(MiniCluster.texts(four.held(owner, KEY))).containsExactly("agreed");
+        Key copy = UnorderedWrites.keyOfCopy(KEY, DOT, four.ring);
+        assertThat(four.get(owner, copy).visible().values())
+                .singleElement()
+                .matches(saved -> saved.content().metadata().containsKey(UnorderedWrites.DELETED));
+    }
+
     @Test
     void an_unordered_delete_that_loses_is_saved() {
         holds(last, Content.delete(), STRONG_SINCE + 1);
