@@ -138,11 +138,13 @@ record Join(Document one, Document other) {
         }
         // The attempt of a PUT at the other side may have found this unchanged, and kept the original that this one
         // has replaced. But appending replaces nothing.
-        return part.kind() != Kind.APPENDED && !seenByOpposite.covers(part.dot()) && hasEqual(opposite, part, seen);
+        return part.kind() != Kind.APPENDED
+                && !seenByOpposite.covers(part.dot())
+                && hasEqual(opposite, part, seen, attempts);
     }
 
     /** @param seen by the part's side. A part or counter that it has not seen is no original */
-    private static boolean hasEqual(Field field, Part part, CausalContext seen) {
+    private static boolean hasEqual(Field field, Part part, CausalContext seen, List<Dot> attempts) {
         if (part.kind() == Kind.OBJECT) {
             return field.has(Kind.OBJECT) || field.hasFields();
         }
@@ -153,8 +155,10 @@ record Join(Document one, Document other) {
         boolean hasSeenCounter = field.counter.runs().stream()
                 .anyMatch(run ->
                         run.from().counter() < seen.contiguousCounterOf(run.actor()) || seen.covers(run.lastDot()));
-        return (part.kind() == Kind.VALUE && hasSeenCounter)
-                || (hasSeenPart && field.parts.stream().anyMatch(each -> each.hash() == part.hash()));
+        boolean hasEqualPart = field.parts.stream()
+                .filter(each -> seen.covers(each.dot()) || attempts.contains(each.dot()))
+                .anyMatch(each -> each.hash() == part.hash());
+        return (part.kind() == Kind.VALUE && hasSeenCounter) || (hasSeenPart && hasEqualPart);
     }
 
     private static boolean hasElements(Field field) {

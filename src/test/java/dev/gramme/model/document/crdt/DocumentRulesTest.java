@@ -544,6 +544,21 @@ class DocumentRulesTest {
     }
 
     @Test
+    void a_resent_element_stays_discarded_although_an_equal_one_was_appended_later() {
+        one.patch("{'set':{'/v':['a']}}");
+        sync();
+        Action change = Change.patch(Replica.utf8("{'add':{'/v':'x'}}")).asPatch(Bytes.utf8("resent"));
+        one.resend(change);
+        two.resend(change);
+        two.patch("{'discard':{'/v':'x'}}");
+        two.patch("{'append':{'/v':'x'}}");
+        one.forgetAll();
+        two.forgetAll();
+
+        assertBothShow("{'v':['a','x']}");
+    }
+
+    @Test
     void a_path_with_half_of_a_surrogate_pair_does_not_name_the_field_with_a_question_mark() {
         one.patch("{'set':{'/?':1}}");
 
