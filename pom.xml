@@ -45,7 +45,7 @@
     <!-- Newer than the platform's, for their security fixes. Quarkus patches Netty and Vert.x for native images, so only
          a native build shows that an update works. -->
     <netty.version>4.1.142.Final</netty.version>
-    <vertx.version>4.5.36</vertx.version>
+    <vertx.version>4.5.38</vertx.version>
     <jackson.version>2.23.1</jackson.version>
     <micrometer.version>1.16.9</micrometer.version>
     <bouncy-castle.version>1.87</bouncy-castle.version>
@@ -253,7 +253,7 @@
       </exclusions>
     </dependency>
     <!-- For the test of the events that gramme watch posts. -->
-    <dependency><groupId>com.amazonaws</groupId><artifactId>aws-lambda-java-events</artifactId><version>3.16.1</version><scope>test</scope></dependency>
+    <dependency><groupId>com.amazonaws</groupId><artifactId>aws-lambda-java-events</artifactId><version>3.17.0</version><scope>test</scope></dependency>
     <dependency><groupId>com.amazonaws</groupId><artifactId>aws-lambda-java-serialization</artifactId><version>1.4.1</version><scope>test</scope></dependency>
     <!-- For the tests of the console in Chromium. -->
     <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>4.55.0</version><scope>test</scope></dependency>
