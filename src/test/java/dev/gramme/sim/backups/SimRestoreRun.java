@@ -14,7 +14,9 @@ import dev.gramme.sim.cluster.NodeProcess;
 import dev.gramme.sim.cluster.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.scenario.Feature;
+import dev.gramme.sim.scenario.Scenario;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -72,9 +74,12 @@ final class SimRestoreRun {
         this.done = done;
     }
 
-    /** A tiny queue restores one key at a time, which takes far longer, especially between sites. */
+    /** With a tiny queue or a shrunk limit, a page is restored one key at a time, each after a round trip. */
     static long scaled(long usualNanos, SimCluster cluster) {
-        return cluster.scenario().has(Feature.TINY_QUEUES) ? 10 * usualNanos : usualNanos;
+        Scenario scenario = cluster.scenario();
+        boolean hasSlowLinks = scenario.has(Fault.HIGH_LATENCY) || cluster.sites().areApart();
+        boolean isSlow = scenario.has(Feature.TINY_QUEUES) || (scenario.has(Feature.SMALL_KNOBS) && hasSlowLinks);
+        return isSlow ? 10 * usualNanos : usualNanos;
     }
 
     void begin() {
