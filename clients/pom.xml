@@ -6,7 +6,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.gramme</groupId>
   <artifactId>gramme-clients</artifactId>
-  <version>1.0.0</version>
+  <version>1.0.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Gramme clients</name>
   <description>The clients of Gramme, a replicated key-value store.</description>

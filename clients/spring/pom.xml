@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.gramme</groupId>
     <artifactId>gramme-clients</artifactId>
-    <version>1.0.0</version>
+    <version>1.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>gramme-spring-boot-starter</artifactId>
   <name>Gramme for Spring Boot</name>

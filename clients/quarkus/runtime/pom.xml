@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.gramme</groupId>
     <artifactId>quarkus-gramme-parent</artifactId>
-    <version>1.0.0</version>
+    <version>1.0.0-SNAPSHOT</version>
   </parent>
   <artifactId>quarkus-gramme</artifactId>
   <name>Gramme for Quarkus</name>

@@ -12,7 +12,7 @@
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <quarkus.platform.version>3.33.2</quarkus.platform.version>
-    <gramme.version>1.0.0</gramme.version>
+    <gramme.version>1.0.0-SNAPSHOT</gramme.version>
   </properties>
 
   <dependencyManagement>

@@ -31,7 +31,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The program's entry point. Only {@code server} starts Quarkus; the other commands open no port and start fast. */
 @QuarkusMain
 public final class Main {
-    private static final String VERSION = "gramme 1.0.0";
+    private static final String VERSION = "gramme 1.0.0-SNAPSHOT";
 
     /**
      * The commands that have failed if their output is lost. The status of the others tells what became of a change.
