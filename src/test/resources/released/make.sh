@@ -7,7 +7,7 @@
 #
 # If the checkout also has a native executable, the nodes and commands use it, which is much faster. The script needs
 # the ports 24801 to 24814 of loopback, curl 7.75 or later, zip and unzip. It records no program: build.sh builds
-# those from the release's commit.
+# those from the release's commit, also the previous release, whose directory this script upgrades.
 #
 # The directories and backups of a release are kept permanently. Its other fixtures are needed only by the next release.
 #
@@ -16,7 +16,8 @@
 set -Eeu -o pipefail
 unset CDPATH
 
-version=0.9.0
+version=1.0.0
+previous=0.9
 released=$(cd "$1" && pwd)
 fixtures=$(cd "$(dirname "$0")" && pwd)/$version
 root=$(cd "$(dirname "$0")/../../../.." && pwd)
@@ -39,9 +40,10 @@ use() {
 }
 use "${java[@]}" "${flags[@]}" -jar "$released/target/quarkus-app/quarkus-run.jar"
 if [ -x "$released/target/gramme-runner" ]; then use "$released/target/gramme-runner" "${flags[@]}"; fi
+previous_jar=$(JAVA_HOME=$jdk "$root/src/test/resources/released/build.sh" $previous server)/quarkus-run.jar
 
-export GRAMME_KEY=$work/admin.key
-curl() { command curl -H "Authorization: Bearer $(cat "$GRAMME_KEY")" "$@"; }
+unset "${!GRAMME_@}"
+curl() { command curl ${GRAMME_KEY:+-H "Authorization: Bearer $(cat "$GRAMME_KEY")"} "$@"; }
 # A busy machine makes requests fail. Each write has an idempotency key, so that a retry does not repeat it.
 patiently=(-sSf --retry 120 --retry-delay 1)
 new_id() { od -An -N8 -tx8 /dev/urandom | tr -d ' '; }
@@ -63,11 +65,9 @@ declare -A pid
 stop_all() { for each in "${pid[@]}"; do kill -9 "$each" 2>/dev/null || true; done; }
 trap stop_all EXIT
 
-# The nodes share no cluster key.
-export GRAMME_OPEN=true
-members=n1=127.0.0.1:24811/east,n2=127.0.0.1:24812/west,n3=127.0.0.1:24813/north
-peers=(-- "--members $members" "--members $members" "--members $members" "--seeds 127.0.0.1:24811 --zone east")
-sites=(--zone-round-trip 20ms)
+peers=(-- '')
+replicas=1
+sites=()
 url() { echo "http://127.0.0.1:2480$1"; }
 
 # start NUMBER FLAGS...
@@ -75,9 +75,9 @@ start() {
   local n=$1
   shift
   # shellcheck disable=SC2086
-  "${program[@]}" server --node-id "n$n" --cluster released --partitions 8 --replicas 3 --loops 1 --data "$work/n$n" \
-    --dynamodb "${sites[@]}" --http "127.0.0.1:2480$n" --bridge "127.0.0.1:2481$n" ${peers[$n]} "$@" \
-    >>"$work/n$n.out" 2>&1 &
+  "${program[@]}" server --node-id "n$n" --cluster released --partitions 8 --replicas "$replicas" --loops 1 \
+    --data "$work/n$n" --dynamodb "${sites[@]}" --http "127.0.0.1:2480$n" --bridge "127.0.0.1:2481$n" \
+    ${peers[$n]} "$@" >>"$work/n$n.out" 2>&1 &
   pid[$n]=$!
 }
 ready() { await command curl -sf -o /dev/null "$(url "$1")/q/health/ready"; }
@@ -168,6 +168,9 @@ write() {
     write_items "$name-$i" "$a" "$b"
     write_streamed_keys "$name-$i" "$a" "$b"
     write_resent "$name-$i" "$a" "$b"
+    write_board "$name-$i" "$a" "$b"
+    write_events "$name-$i" "$a"
+    put "$a" "claims/$name-$i" "only once" -H 'If-None-Match: *' >/dev/null
     put "$b" "nearby/$name-$i" "with a local quorum" >/dev/null
   done
 }
@@ -183,6 +186,26 @@ write_document() {
   done
   patch "$b" "$key" '{"add":{"/items":["jam"]},"discard":{"/items":["tea"]},"increment":{"/visits":2.5}}' \
     -H 'Idempotency-Key: counts once'
+}
+
+# A document with nested objects, a set of objects, a list with a repeated element, and each rule of expiry.
+write_board() {
+  local key=boards/$1 a=$2 b=$3 rule
+  send -X PUT -H 'Content-Type: application/json' -H 'Gramme-Ttl: 300000000' "$(url "$a")/v1/kv/$key" \
+    -d '{"owner":{"name":"Ann"},"cards":[{"id":1,"done":false},{"id":2,"done":true}],"votes":[1,1,2],"draft":true}'
+  for rule in '' '; extend' '; set'; do
+    patch "$b" "$key" '{"append":{"/log":[{"by":"Bob"}]}}' -H "Gramme-Ttl: 310000000$rule"
+  done
+  patch "$a" "$key" '{"add":{"/cards":[{"id":3}]},"remove":["/draft"]}'
+}
+
+# As text, these times would sort in the opposite order.
+index_of_times='{"indexes":{"time":["/kind","/at"]}}'
+write_events() {
+  local i=0 time
+  for time in 13:30:00+02:00 12:30:00.5Z 08:30:00-05:00; do
+    put "$2" "events/$1-$((++i))" '{"kind":"login","at":"2027-03-01T'$time'"}' >/dev/null
+  done
 }
 
 write_strong_keys() {
@@ -277,6 +300,9 @@ keep() {
   list "${@:2}" >"$out/$1.txt"
 }
 
+# keep_files NAME DIRECTORY: lists what only the files themselves show
+keep_files() { list "$2" dev.gramme.project.released.FileListing n1 >"$out/$1-files.txt"; }
+
 # holds NAME PATTERN...: checks that the list has a line for each pattern
 holds() {
   local pattern
@@ -285,9 +311,10 @@ holds() {
 
 # The listing classes come from the release too: later ones may need classes that its program does not have.
 tests=$released/src/test/java
-classes="$work/classes:$released/target/quarkus-app/app/gramme.jar:$released/target/quarkus-app/lib/main/*"
+app=$released/target/quarkus-app
+classes="$work/classes:$app/app/gramme.jar:$app/lib/main/*:$app/lib/boot/*"
 "$jdk/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -d "$work/classes" -cp "$classes" -sourcepath "$tests" \
-  "$tests"/dev/gramme/{tools/backup/BackupListing,protocol/codec/MessageListing,project/released/ClientListing}.java
+  "$tests"/dev/gramme/{tools/backup/BackupListing,protocol/codec/MessageListing,project/released/{Client,File}Listing}.java
 directory_listing=(dev.gramme.project.released.Listing n1)
 backup_listing=dev.gramme.tools.backup.BackupListing
 "${java[@]}" -cp "$classes" dev.gramme.protocol.codec.MessageListing >"$out/messages.txt"
@@ -309,7 +336,57 @@ help() {
 }
 help >"$out/help.txt"
 
+# A single node of the previous release is upgraded, which makes it create its cluster key, and holds the version.
+start_previous() {
+  local program=("${java[@]}" "${flags[@]}" -jar "$previous_jar")
+  start "$@"
+}
+start_previous 1
+ready 1
+bucket 1 events "$index_of_times"
+write_events old 1
+await shows 1 '/v1/kv/events?index=time&equals=login' old-3
+stop 1
+start 1
+ready 1
+await gramme cluster hold-version --url "$(url 1)"
+stop 1
+keep held "$work/n1" "${directory_listing[@]}"
+holds held '^version held'
+
+# Once the version has risen, the index is rebuilt. The node is killed as soon as its catalogue says so.
+start 1
+ready 1
+cp "$work/n1/buckets" "$work/buckets"
+gramme cluster raise-version --url "$(url 1)" &>/dev/null || true &
+raising=$!
+is_rebuilding() { ! cmp -s "$work/n1/buckets" "$work/buckets"; }
+await is_rebuilding
+crash 1
+wait $raising
+keep rebuilding "$work/n1" "${directory_listing[@]}"
+holds rebuilding '^version V1_0' '^index time .* order=REBUIL'
+
+# An erasure sets a watermark, and leaves files with the clean mark.
+start 1 --collect-after 2
+ready 1
+write_events new 1
+delete 1 events/old-1
+await gramme erase --url "$(url 1)"
+stop 1
+keep erased "$work/n1" "${directory_listing[@]}"
+keep_files erased "$work/n1"
+holds erased '^erased before=[1-9]' '^index time .* order=INSTANTS'
+holds erased-files '^cluster key ' '^clean file '
+rm -r "$work/n1"
+
 # A secured ring of four nodes in three sites, of which the fourth has joined later, and purged tombstones.
+export GRAMME_KEY=$work/admin.key GRAMME_CLUSTER_KEY_FILE=$work/cluster.key
+(umask 077 && head -c 32 /dev/urandom >"$GRAMME_CLUSTER_KEY_FILE")
+members=n1=127.0.0.1:24811/east,n2=127.0.0.1:24812/west,n3=127.0.0.1:24813/north
+peers=(-- "--members $members" "--members $members" "--members $members" "--seeds 127.0.0.1:24811 --zone east")
+replicas=3
+sites=(--zone-round-trip 20ms)
 for n in 1 2 3; do start $n --collect-after 2; done
 for n in 1 2 3; do ready $n; done
 gramme key init --data "$work/n1" --out "$GRAMME_KEY"
@@ -321,6 +398,8 @@ signing=$(gramme key add tables --right read,write,admin --bucket '*' --dynamodb
 eval "$(grep '^AWS_' <<<"$signing")"
 await shows 1 /v1/keys '"shop"'
 await shows 3 /v1/keys '"removed"'
+gramme key add worker --bucket orders,carts --right read --bucket stats --right read,write --url "$(url 1)" >/dev/null
+gramme key grant worker --bucket 'reports-*' --right write --url "$(url 1)"
 gramme key rotate shop --url "$(url 1)" >/dev/null
 gramme key remove removed --url "$(url 3)"
 bucket 1 latest '{"conflictPolicy":"last-write-wins","w":3}'
@@ -333,6 +412,8 @@ bucket 3 orders '{"records":true,"indexes":{"city":["/city","/total"]}}'
 bucket 1 bank '{"consistency":"strong"}'
 bucket 2 ledger '{"consistency":"strong","changes":"history","shards":4}'
 bucket 3 posts '{"conflictPolicy":"merge","changes":"keys","indexes":{"tag":["/tags/~*"]}}'
+bucket 1 boards '{"conflictPolicy":"merge"}'
+bucket 2 events "$index_of_times"
 bucket 1 nearby '{"quorum":"local"}'
 bucket 1 strict '{"quorum":"strict"}'
 for quorum in strict sloppy; do bucket 1 relaxed '{"quorum":"'$quorum'","w":3}'; done
@@ -347,6 +428,8 @@ await gramme cluster commit --yes --watch --url "$(url 1)"
 ready 4
 for i in 1 2 3 4 5 6 7 8; do put 1 "plain/forgotten-$i" gone >/dev/null; delete 2 "plain/forgotten-$i"; done
 await metric gramme_collection_keys -ge 8 1 2 3 4
+for i in 1 2 3 4 5 6 7 8; do put 1 "dropped/$i" gone >/dev/null; done
+gramme bucket drop dropped --yes --url "$(url 1)"
 # These values can't be compressed, so their files are compacted once they are deleted. The other files keep their runs.
 for i in 1 2 3; do head -c 1000000 /dev/urandom | put 1 "bulk/$i" @- >/dev/null; done
 for i in $(seq 16); do put 1 "latest/overwritten-$i" "in an older run" >/dev/null; done
@@ -393,10 +476,11 @@ for round in 1 2 3; do
   await gramme backup --to "$work/encrypted" --consistent --encryption-key-file "$work/backup.key" --url "$(url 1)"
 done
 keep encrypted "$work/encrypted" $backup_listing "$work/backup.key"
+# A snapshot would wait for the transactions to end.
 back_up_locks() {
   local status=0
   start_transactions 4
-  gramme backup --to "$work/backup" --url "$(url 1)" || status=$?
+  gramme backup --to "$work/backup" --no-snapshot --url "$(url 1)" || status=$?
   stop_transactions 4
   [ "$status" = 0 ] && keep backup "$work/backup" $backup_listing && grep -q ' | locked ' "$out/backup.txt"
 }
@@ -417,6 +501,10 @@ write late 1 2
 # The next run in the queue's partition gets pages of digests and of traits, because only zip compresses these values.
 head -c 5000 /dev/urandom >"$work/noise"
 for i in $neighbours; do put 1 "noise/$i" "@$work/noise" >/dev/null; done
+# The second of two large siblings is logged as a delta.
+for i in 1 2 3 4 5 6 7 8; do
+  for item in milk bread; do put 1 "carts/large-$i" "$(many "$item " 1000)" >/dev/null; done
+done
 start_transactions 16
 crash 3
 stop_transactions 16
@@ -424,9 +512,11 @@ for i in $(seq 32); do put 1 "orders/pending-$i/2026-02-01" '{"city":"City '$i'"
 send -o /dev/null -X DELETE "$(url 1)/v1/kv/plain?prefix=late"
 await shows 1 /v1/deletes/plain waitingFor
 for i in $(seq 16); do offer 1 "ledger/unpublished-$i" '{"sum":1}'; done
+for i in $(seq 16); do patch 1 "posts/unannounced-$i" '{"set":{"/title":"News"}}'; done
 for n in 1 2; do patch $n counters/large '{"increment":{"/visits":1}}'; done
 crash 1
 keep killed "$work/n1" "${directory_listing[@]}"
+keep_files killed "$work/n1"
 # The crash may leave no lock behind. The node may own no item of a table, whose bucket has a new name each time.
 by_chance=(' | locked ' '^dynamodb.stock' '^dynamodb.visits')
 if ! (holds killed "${by_chance[@]}") 2>/dev/null && [ "${ATTEMPT:=1}" -lt 3 ]; then
@@ -472,18 +562,24 @@ git -C "$released" archive -9 -o "$out/deployment.zip" "$commit" \
 holds killed '^pending update #orders.*pending-'
 holds killed "${by_chance[@]}" '^hints for n3' '^hints for n4' '^resent/late' '^converted/late.* past='
 holds killed '^counters/large .*"visits":2}'
+holds killed-files '^delta of carts/large-' '^delta of counters/large'
+holds killed '^pending update #changes.*unannounced-.* value=[^ ]'
+holds closed '^version V1_0' '^erased .* started=[1-9]' '^drop of dropped .* DONE' '^index time .* order=INSTANTS'
 holds closed '^cluster ' '^queues/mail/301 ' '^noise/' '^format of n2'
 holds closed '^bucket strict .* quorum=strict' '^bucket orders .* check='
 holds evicted '^ring 2 ' '^evicted n4 .* automatic=true'
 holds messages '^AbsenceRequest ' '^FatalError ' '^EvictionQuestion ' '^EvictionAnswer ' '^ReplicaPut ' '^Sync '
-holds messages '^StoragePoll ' '^LinkProbe ' '^LinkProbeReply ' '^Ack ' '^CoordinatePut '
+holds messages '^StoragePoll ' '^LinkProbe ' '^LinkProbeReply ' '^Ack ' '^CoordinatePut ' '^VersionReport ' '^Hinted '
 holds backup '^#dynamodb.articles.* value=[^ ]' '^bucket .*"quorum":"strict"'
 holds damaged '^damaged partition'
 holds encrypted '^access key .* signs='
-for name in backup encrypted; do holds $name '^setup ' '^partition .*\[.*,.*,.*]'; done
+for name in closed encrypted; do holds $name '^access key .* worker .* and .* and '; done
+for name in backup encrypted; do holds $name '^setup ' '^grant worker .* and .* and ' '^partition .*\[.*,.*,.*]'; done
 for name in killed closed backup encrypted; do
   holds $name type=gramme/stub ' | resent .* replaced=true' ' | resent .* replaced=false'
   holds $name '^converted/.* | plain past=' '^counters/.* | resent '
+  holds $name '^#conditions/' '^profiles/.* format=3 ' '^boards/.* format=3 ' '^#events#time' ';since=[1-9]'
+  holds $name '^#/.* value=[0-9]*+[0-9a-f]' # a marker that covers other partitions
 done
 unzip -qt "$out/closed.zip" marks buckets.copy
 unzip -qt "$out/evicted.zip" automatic-change

@@ -1,16 +1,16 @@
 package dev.gramme.project.released;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
+import dev.gramme.model.bucket.BucketDrop;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketQuorum;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.IndexCheckRequest;
 import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.bucket.TimeOrder;
 import dev.gramme.model.document.crdt.DocumentState;
 import dev.gramme.model.ring.ClusterIdentity;
 import dev.gramme.model.ring.Eviction;
@@ -34,6 +34,7 @@ import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.protocol.controlplane.rollback.SavedDiskEpochs;
 import dev.gramme.protocol.controlplane.transition.PersistedTopology;
 import dev.gramme.protocol.controlplane.transition.PersistedTopologyCodec;
+import dev.gramme.protocol.erasure.Watermark;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.NodeStorage;
@@ -51,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lists everything in a data directory, one line for each thing. Each released version made the lists of its fixtures
  * with a version of this class ({@code make.sh} beside the fixtures). A line mentions a feature only if it is used,
- * so the lists of releases without that feature stay valid.
+ * so the lists of releases without that feature stay valid. The script compiles it without the tests' libraries.
  */
 public final class Listing {
     private static final int PAGE_BYTES = 4_096;
@@ -78,6 +79,14 @@ public final class Listing {
     static List<String> of(NodeStorage storage) {
         List<String> lines = new ArrayList<>();
         ring(lines, Objects.requireNonNull(storage.loadTopology()));
+        if (storage.isVersionHeld()) {
+            lines.add("version held");
+        }
+        if (storage.erasure().load() instanceof byte[] saved) {
+            Watermark watermark = Watermark.decode(saved);
+            lines.add("erased before=" + watermark.millis() + " round=" + watermark.roundMillis() + " started="
+                    + watermark.startedMillis() + " inherited=" + watermark.isInherited());
+        }
         buckets(lines, buckets(storage));
         accessKeys(lines, storage.loadAccessKeys(() -> {}));
         if (storage.loadEpochs() instanceof byte[] epochs) {
@@ -139,6 +148,9 @@ public final class Listing {
         if (identity.id() != 0) {
             lines.add("cluster " + ClusterIdentity.text(identity.id()) + " past rings=" + identity.pastRings());
         }
+        if (!identity.version().allowsPreviousRelease()) {
+            lines.add("version " + identity.version());
+        }
         ring.members()
                 .values()
                 .forEach(member -> lines.add("member " + member.id().name() + " zone=" + member.zone() + " weight="
@@ -170,6 +182,10 @@ public final class Listing {
                     + (each.isLocal() ? " quorum=local" : "")
                     + (each.quorum() == BucketQuorum.STRICT ? " quorum=strict" : "")
                     + (check == 0 ? "" : " check=" + check));
+            if (each.drop() instanceof BucketDrop drop) {
+                lines.add("drop of " + each.bucket() + " time=" + drop.time() + " count=" + drop.count() + " "
+                        + drop.phase() + " fenced=" + drop.fenced());
+            }
             ChangeStream stream = each.stream();
             if (stream != null) {
                 lines.add("stream " + stream.id() + " " + stream.kind() + " shards=" + stream.shards());
@@ -178,7 +194,7 @@ public final class Listing {
                     .forEach(ended -> lines.add("ended stream " + ended.stream().id() + " time=" + ended.time()));
             for (Index index : each.indexes().all()) {
                 lines.add("index " + index.name() + " " + index.fields() + " time=" + index.createdTime() + " built="
-                        + index.isBuilt());
+                        + index.isBuilt() + (index.timeOrder() == TimeOrder.TEXT ? "" : " order=" + index.timeOrder()));
             }
             TableDefinition table = each.table();
             if (table != null) {
@@ -255,28 +271,29 @@ public final class Listing {
             }
         }
         if (state.values().stream().anyMatch(value -> value.content().isOfDocument())) {
-            Bytes json = DocumentState.resolve(state, ConflictPolicy.MERGE)
-                    .values()
-                    .getFirst()
-                    .content()
-                    .value();
+            Bytes json = json(state);
             VersionSet converted = new VersionSet(
                     state.context(),
                     List.of(new Version(
                             state.siblings().getFirst().dot(),
                             0,
                             DocumentState.of(state).content())));
-            assertThat(DocumentState.resolve(converted, ConflictPolicy.MERGE)
-                            .values()
-                            .getFirst()
-                            .content()
-                            .value())
-                    .as("the document in today's stored form")
-                    .isEqualTo(json);
+            if (!json(converted).equals(json)) {
+                throw new AssertionError("In today's stored form, " + json.text() + " becomes "
+                        + json(converted).text());
+            }
             line.append(" | document " + new String(json.array(), StandardCharsets.UTF_8))
                     .append(" hides " + DocumentState.of(state).conflicts());
         }
         return line.toString();
+    }
+
+    private static Bytes json(VersionSet document) {
+        return DocumentState.resolve(document, ConflictPolicy.MERGE)
+                .values()
+                .getFirst()
+                .content()
+                .value();
     }
 
     private static String ballot(Ballot ballot) {
@@ -302,12 +319,21 @@ public final class Listing {
                         ? " deleted"
                         : " value=" + text(content.value()) + " type=" + content.contentType() + " meta="
                                 + content.metadata())
+                + documentFormat(content)
                 + " key=" + text(content.idempotencyKey())
                 + (content.expiresMillis() == 0 ? "" : " expires=" + content.expiresMillis());
     }
 
+    /** The releases before 1.0 listed no formats. */
+    private static String documentFormat(Content content) {
+        int format = content.isOfDocument() && !content.value().isEmpty()
+                ? content.value().array()[0]
+                : 0;
+        return format >= 3 ? " format=" + format : "";
+    }
+
     /** Escapes the bytes, so that different ones look different. A long text is shown as its size and hash. */
-    private static String text(Bytes bytes) {
+    static String text(Bytes bytes) {
         return bytes.size() <= SHOWN_BYTES
                 ? URLEncoder.encode(new String(bytes.array(), StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1)
                 : bytes.size() + " bytes of hash " + Integer.toHexString(bytes.hashCode());

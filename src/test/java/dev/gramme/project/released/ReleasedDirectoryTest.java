@@ -11,23 +11,15 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.controlplane.automatic.LastAttempt;
-import dev.gramme.protocol.core.Mutation;
 import dev.gramme.runtime.follow.AttemptFile;
 import dev.gramme.storage.NodeStorage;
-import dev.gramme.storage.directory.DataDirectory;
-import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
-import dev.gramme.storage.directory.LogEndMarker;
-import dev.gramme.storage.log.LogRecovery;
-import dev.gramme.storage.log.LoggedDelta;
-import dev.gramme.storage.migration.Migration;
 import dev.gramme.storage.partition.StateStore;
 import dev.gramme.storage.scrub.ScrubStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -182,7 +174,8 @@ class ReleasedDirectoryTest {
     void a_large_document_is_rebuilt_from_the_deltas_in_the_log(Release release, @TempDir Path copy)
             throws IOException {
         Key key = Key.of("counters", "large");
-        assertThat(keysOfDeltas(release.unpack("killed", copy))).contains(key);
+        assertThat(FileListing.keysOfDeltas(release.unpack("killed", copy), "n1"))
+                .contains(key);
 
         try (NodeStorage storage = Listing.open(release.unpack("killed", directory), "n1")) {
             assertThat(Listing.record(key, storage.store().read(key.token().partition(Release.PARTITIONS), key)))
@@ -190,30 +183,24 @@ class ReleasedDirectoryTest {
         }
     }
 
-    private static List<Key> keysOfDeltas(Path root) throws IOException {
-        List<Key> keys = new ArrayList<>();
-        LogRecovery.Replay collector = new LogRecovery.Replay() {
-            @Override
-            public boolean replay(long segment, Mutation mutation) {
-                return false;
+    @ParameterizedTest
+    @EnumSource(from = "V1_0")
+    void the_stages_of_an_upgrade_and_an_erasure_are_remembered(Release release) {
+        for (String name : List.of("held", "rebuilding", "erased")) {
+            try (NodeStorage storage = Listing.open(release.unpack(name, directory.resolve(name)), "n1")) {
+                assertThat(Listing.of(storage)).as(name).isEqualTo(release.lines(name));
+                assertThat(storage.status().damage()).isEmpty();
             }
-
-            @Override
-            public boolean replay(long segment, LoggedDelta delta) {
-                return keys.add(delta.key());
-            }
-        };
-        try (DataDirectory data = Migration.openDirectory(Listing.settings(root, "n1"), Disk.REAL)) {
-            new LogRecovery(
-                            Disk.REAL,
-                            data.logDirectory(),
-                            data.identity().logSalt(),
-                            Release.PARTITIONS,
-                            LogEndMarker.read(root),
-                            collector)
-                    .recover(/* firstSegment= */ 0);
         }
-        return keys;
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V1_0")
+    void the_cluster_key_the_clean_marks_and_the_deltas_are_found(Release release) throws IOException {
+        for (String name : List.of("killed", "erased")) {
+            assertThat(FileListing.of(release.unpack(name, directory.resolve(name)), "n1"))
+                    .isEqualTo(release.lines(name + "-files"));
+        }
     }
 
     private static Set<Key> listed(NodeStorage storage, int partition, Set<String> buckets) {

@@ -10,16 +10,21 @@ class ReleasedOrdinalsTest {
     @ParameterizedTest
     @CsvSource({
         "model.access.Permission, READ WRITE ADMIN METRICS",
+        "model.bucket.BucketDrop$Phase, ANNOUNCED SWEEPING FENCING EMPTY DONE",
+        "model.bucket.TimeOrder, TEXT REBUILDING REBUILT INSTANTS",
+        "model.document.ExpiryRule, KEEP LIMIT EXTEND SET FORCE",
         "model.document.FieldCondition$Test, EQUALS NOT_EQUALS EXISTS LESS_THAN AT_MOST GREATER_THAN AT_LEAST "
                 + "CONTAINS LACKS",
+        "model.document.crdt.Part$Kind, OBJECT SET LIST VALUE ARRAY ORDER ITEM MEMBER APPENDED",
         "model.expression.Condition$Operator, EQUAL NOT_EQUAL LESS AT_MOST GREATER AT_LEAST BETWEEN IN EXISTS "
                 + "NOT_EXISTS HAS_TYPE BEGINS_WITH CONTAINS",
         "model.expression.Update$Kind, SET REMOVE ADD DELETE",
         "model.item.ItemWrite$Returned, NONE ALL_OLD UPDATED_OLD ALL_NEW UPDATED_NEW",
         "model.request.Failure, UNAVAILABLE TIMEOUT OVERLOADED IMPOSSIBLE_QUORUM STORAGE_FULL STORAGE_BROKEN "
                 + "TOO_MANY_SIBLINGS IDEMPOTENCY_KEY_REUSED CHANGE_REFUSED CONDITION_FAILED LOCKED DATA_LOST "
-                + "LATE_ATTEMPT",
+                + "LATE_ATTEMPT UNSENT_CHANGES_FULL HISTORY_BEHIND BATCH_FULL READ_AGAIN BUCKET_DROPPED",
         "model.request.Quorum, SLOPPY STRICT LOCAL",
+        "model.ring.ClusterVersion, V0_9 HELD RISING V1_0",
         "model.ring.Phase, PREPARED RECEIVED LOCKED READY",
         "model.table.Value$Type, S N B BOOL NULL L M SS NS BS",
         "model.version.ConflictPolicy, SIBLINGS LAST_WRITE_WINS MERGE STRONG",
@@ -33,7 +38,8 @@ class ReleasedOrdinalsTest {
         "protocol.message.cluster.IdentityReport$Fact, PREDATES_IDS MEMBER LONE_FOUNDER BACKED LISTS_RECEIVER KNEW_RECEIVER",
         "protocol.message.PurgeReply$Knowledge, CARRIED_OUT PROMISED MISSED NONE",
         "protocol.message.ReplicaStatus, OK OVERLOADED STORAGE_FULL STORAGE_BROKEN NOT_OWNER INCOMPLETE OUTDATED "
-                + "NOT_COLLECTING DAMAGED",
+                + "NOT_COLLECTING DAMAGED LACKS_BASE STILL_SCANNING BUILDING_TREE MAY_HAVE_KEYS BUCKET_IS_STRONG "
+                + "ONLY_COPIED",
         "protocol.message.cluster.StagedChange$Kind, NONE JOIN LEAVE REPLACE REMOVE WEIGHT ZONE REPLICAS EVICT",
         "protocol.strong.RecentRequests$Result, DONE CONDITION_FAILED CHANGE_REFUSED",
         "protocol.transaction.TransactionStatus$State, OPEN DECIDED ENDED",

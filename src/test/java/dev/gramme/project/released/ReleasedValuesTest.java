@@ -178,7 +178,8 @@ class ReleasedValuesTest {
                             case V0_3 -> 3;
                             case V0_4 -> 4;
                             case V0_5 -> 6;
-                            default -> 7;
+                            case V0_6, V0_7, V0_8, V0_9 -> 7;
+                            default -> 8;
                         });
     }
 

@@ -3,6 +3,7 @@ package dev.gramme.tools.backup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
+import dev.gramme.api.access.AccessKeyList;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.api.backup.ClusterSetup;
 import dev.gramme.model.ring.Key;
@@ -22,6 +23,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,8 +56,7 @@ public final class BackupListing {
         if (manifest.content().setup() instanceof ClusterSetup setup) {
             lines.add("setup of " + manifest.content().clusterId() + ": " + new TreeMap<>(setup.members()) + " limits="
                     + setup.keyBytes() + "," + setup.valueBytes());
-            setup.accessKeys()
-                    .forEach(each -> lines.add("grant " + each.name() + " " + each.rights() + " in " + each.buckets()));
+            setup.accessKeys().forEach(each -> lines.add("grant " + each.name() + " " + grants(each)));
         }
         if (manifest.content().accessKeys() instanceof String keys) {
             Listing.accessKeys(lines, Base64.getDecoder().decode(keys));
@@ -74,6 +75,14 @@ public final class BackupListing {
     /** Returns the keys of the newest backup in {@code directory}, with their states. */
     public static Map<Key, VersionSet> states(Path directory) throws IOException {
         return Archives.states(Archives.last(Archives.in(directory)));
+    }
+
+    private static String grants(AccessKeyList.Key key) {
+        return key.grants().isEmpty()
+                ? key.rights() + " in " + key.buckets()
+                : key.grants().stream()
+                        .map(each -> each.rights() + " in " + each.buckets())
+                        .collect(Collectors.joining(" and "));
     }
 
     /** Leaves out the fields that a release did not have, if they have their defaults. */

@@ -50,7 +50,11 @@ class ReleasedRestoreTest {
         RestorePlan plan = new RestorePlan(contents, new KnownBuckets(List.of(), bucket -> false), List.of(), false);
         assertThat(plan.differences()).isEmpty();
         assertThat(plan.detours()).isEmpty();
-        assertThat(plan.changes()).hasSameSizeAs(manifest.content().buckets());
+        assertThat(plan.changes())
+                .as("all buckets but the dropped ones")
+                .hasSameSizeAs(manifest.content().buckets().stream()
+                        .filter(bucket -> bucket.dropped() == null)
+                        .toList());
         assertThat(plan.changes())
                 .filteredOn(bucket -> bucket.table() != null)
                 .as("nodes accept the names of the tables' buckets")
