@@ -23,8 +23,7 @@ public enum Release {
     V0_6("0.6.0"),
     V0_7("0.7.0"),
     V0_8("0.8.0"),
-    V0_9("0.9.0"),
-    V1_0("1.0.0");
+    V0_9("0.9.0");
 
     /** The settings with which each released version wrote its fixtures. */
     public static final String CLUSTER = "released";

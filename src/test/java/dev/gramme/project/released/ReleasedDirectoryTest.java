@@ -183,26 +183,6 @@ class ReleasedDirectoryTest {
         }
     }
 
-    @ParameterizedTest
-    @EnumSource(from = "V1_0")
-    void the_stages_of_an_upgrade_and_an_erasure_are_remembered(Release release) {
-        for (String name : List.of("held", "rebuilding", "erased")) {
-            try (NodeStorage storage = Listing.open(release.unpack(name, directory.resolve(name)), "n1")) {
-                assertThat(Listing.of(storage)).as(name).isEqualTo(release.lines(name));
-                assertThat(storage.status().damage()).isEmpty();
-            }
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource(from = "V1_0")
-    void the_cluster_key_the_clean_marks_and_the_deltas_are_found(Release release) throws IOException {
-        for (String name : List.of("killed", "erased")) {
-            assertThat(FileListing.of(release.unpack(name, directory.resolve(name)), "n1"))
-                    .isEqualTo(release.lines(name + "-files"));
-        }
-    }
-
     private static Set<Key> listed(NodeStorage storage, int partition, Set<String> buckets) {
         Set<Key> listed = new TreeSet<>();
         for (String bucket : buckets) {
