@@ -77,6 +77,10 @@ public final class VersionRisesSafely extends LiveChecker {
             hasRisen = true;
             cluster.history().storedDocuments().recordRise(nowNanos());
             judged();
+            // A write may have reached the disk just before a crash, so that its end was never reported.
+            members.stream()
+                    .filter(id -> !cluster.node(id).topologyFile().version().allowsPreviousRelease())
+                    .forEach(raised::add);
             if (!raised.containsAll(members)) {
                 addFinding("the version took effect at " + node.id() + ", but only " + raised + " had saved the rise");
             }
