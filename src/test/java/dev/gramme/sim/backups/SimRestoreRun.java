@@ -77,7 +77,8 @@ final class SimRestoreRun {
     /** With a tiny queue or a shrunk limit, a page is restored one key at a time, each after a round trip. */
     static long scaled(long usualNanos, SimCluster cluster) {
         Scenario scenario = cluster.scenario();
-        boolean hasSlowLinks = scenario.has(Fault.HIGH_LATENCY) || cluster.sites().areApart();
+        boolean hasSlowLinks =
+                scenario.has(Fault.HIGH_LATENCY) || cluster.sites().areApart();
         boolean isSlow = scenario.has(Feature.TINY_QUEUES) || (scenario.has(Feature.SMALL_KNOBS) && hasSlowLinks);
         return isSlow ? 10 * usualNanos : usualNanos;
     }
