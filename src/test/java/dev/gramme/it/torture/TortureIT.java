@@ -178,6 +178,7 @@ class TortureIT {
             faults.happen(new Fault("rolling upgrade", () -> {
                 stage.cluster().startNewNodesAs(Program.own());
                 new ProcessFaults(stage, clients).restartAll(Program.own());
+                raiseVersion(stage);
             }));
         }
         Probes.assertMetricsExist(stage.cluster().node(1));
@@ -193,6 +194,16 @@ class TortureIT {
         workloads.start(new BatchWorkload(clients, requests, BUCKETS));
         workloads.start(new ListingWorkload(clients, requests, BUCKETS));
         workloads.start(new BackgroundDeleteWorkload(clients, requests, BUCKETS));
+    }
+
+    /** Otherwise the nodes would keep the previous release's formats and merges for an hour. */
+    private void raiseVersion(Stage stage) {
+        String url = stage.cluster().node(1).url();
+        Awaitility.await("the cluster version rises")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> Program.run(directory, "cluster", "raise-version", "--url", url)
+                                .status()
+                        == 0);
     }
 
     private static void awaitSeveralConnectionsPerPeer(Stage stage) {
