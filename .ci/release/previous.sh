@@ -88,6 +88,8 @@ new-clients() {
   for tests in clients/cases.json clients/{python/tests,typescript/test,spring/src/test,quarkus/*/src/test}; do
     take "$tests" "$out/$commit"
   done
+  # The package has swapped the names under which it installs Keyv 5 and 6 for its tests.
+  sed -i 's/from "keyv"/from "keyv5"/; s/from "keyv6"/from "keyv"/' clients/typescript/test/*.ts
   # Each of these two suites has one result, so their explained tests must not run.
   while read -r name; do
     sed -i "s|^test(\"$name|test.skip(\"$name|; s|^def $name|def skipped_$name|" \
