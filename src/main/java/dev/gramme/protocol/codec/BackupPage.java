@@ -1,5 +1,6 @@
 package dev.gramme.protocol.codec;
 
+import dev.gramme.model.document.crdt.DocumentState;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
@@ -20,15 +21,17 @@ import org.jspecify.annotations.Nullable;
  * name, and state or digest), a flag false if more keys follow on the next page, and
  * the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced values.
  *
- * <p>All formats have this layout, so old pages need no conversion. A higher number has only kept older versions from
- * states with newer features.
+ * <p>All formats have this layout, so old pages need no conversion. A higher number only keeps older versions from
+ * states with newer features, so a page that 0.9 can read has its number.
  *
  * @param states whether the keys have states; otherwise they have only digests
  * @param keyStates in the order of keys, without duplicates
  * @param complete false if more keys follow on the next page
  */
 public record BackupPage(boolean states, List<Message.KeyState> keyStates, boolean complete) {
-    public static final int FORMAT = 6;
+    public static final int FORMAT = 7;
+
+    private static final int PREVIOUS_FORMAT = 6;
 
     private static final int CHECKSUM_BYTES = 4;
 
@@ -61,7 +64,8 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
                     + (states ? StateCodec.sizeHint(each.state()) : 0);
         }
         ByteWriter out = new ByteWriter(size);
-        out.u8(FORMAT).flag(states).count(keyStates.size());
+        int format = keyStates.stream().anyMatch(BackupPage::needsCurrentFormat) ? FORMAT : PREVIOUS_FORMAT;
+        out.u8(format).flag(states).count(keyStates.size());
         for (Message.KeyState each : keyStates) {
             FieldCodec.writeKey(out, each.key());
             if (states) {
@@ -73,6 +77,11 @@ public record BackupPage(boolean states, List<Message.KeyState> keyStates, boole
         out.flag(complete);
         out.int32(Hashes.crc32c(out.array(), out.size()));
         return out.toBytes().array();
+    }
+
+    /** Version 0.9 would misplace a condition lock, and its node would stop on a document of the current form. */
+    private static boolean needsCurrentFormat(Message.KeyState each) {
+        return each.key().bucket().equals(Key.CONDITION_LOCKS) || DocumentState.hasCurrentForm(each.state());
     }
 
     /**

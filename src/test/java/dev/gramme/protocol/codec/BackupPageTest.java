@@ -65,6 +65,16 @@ class BackupPageTest {
     }
 
     @Test
+    void only_a_page_that_the_previous_release_would_misread_has_the_new_format() {
+        assertEquals(6, page(true).encode()[0]);
+
+        Message.KeyState lock = new Message.KeyState(Key.of("b", "k").conditionLock(), 1, VersionSet.EMPTY);
+        BackupPage page = new BackupPage(false, List.of(lock), true);
+        assertEquals(7, page.encode()[0]);
+        assertEquals(page, BackupPage.decode(page.encode()));
+    }
+
+    @Test
     void an_unknown_format_is_reported() {
         byte[] bytes = page(true).encode();
         bytes[0] = BackupPage.FORMAT + 1;

@@ -25,6 +25,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.dataplane.MiniCluster;
 import dev.gramme.protocol.message.Message;
 import io.smallrye.mutiny.Uni;
@@ -159,11 +160,18 @@ class DocumentWritesTest {
         five.setVersion(ClusterVersion.RISING);
         patch(first, ONE_MORE);
         assertFalse(DocumentState.hasCurrentForm(five.held(first, KEY)));
+        assertEquals(6, formatOfBackup());
 
         five.setVersion(ClusterVersion.V1_0);
         patch(first, ONE_MORE);
         assertTrue(DocumentState.hasCurrentForm(five.held(first, KEY)));
+        assertEquals(7, formatOfBackup());
         assertEquals("{\"visits\":2}", document(last));
+    }
+
+    private int formatOfBackup() {
+        Message.KeyState held = new Message.KeyState(KEY, 0, five.held(first, KEY));
+        return new BackupPage(true, List.of(held), true).encode()[0];
     }
 
     @Test
