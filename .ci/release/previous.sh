@@ -123,10 +123,10 @@ commands() {
     '-Dit.jvm=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
 }
 
-# Starts an empty node of the version $1, old or new, and sets GRAMME_URL.
+# Starts a node of the version $1, old or new, with any further flags, and sets GRAMME_URL.
 start_node() {
   local log=$work/node-$RANDOM.log
-  "$out/$1/gramme" server --dev --http 127.0.0.1:0 >"$log" 2>&1 &
+  "$out/$1/gramme" server --dev --http 127.0.0.1:0 "${@:2}" >"$log" 2>&1 &
   nodes+=($!)
   until GRAMME_URL=$(grep -so 'ready at http://.*' "$log" | cut -d ' ' -f 3); do
     kill -0 "${nodes[-1]}" || fail "the $1 node did not start:" "$(cat "$log")"
@@ -138,6 +138,14 @@ start_node() {
 stop_nodes() {
   [ ${#nodes[@]} -eq 0 ] || { kill "${nodes[@]}" && wait "${nodes[@]}"; } || true
   nodes=()
+}
+
+# Starts an empty node of the version $1 in a cluster whose version has not risen, as during an upgrade.
+start_unraised_node() {
+  local data
+  data=$(mktemp -d "$work/data-XXXX")
+  start_node old --data "$data"
+  [ "$1" = old ] || { stop_nodes && start_node new --data "$data"; }
 }
 
 # Runs Samples.java with the command line of the version $1.
@@ -154,7 +162,7 @@ backups() {
   local pair maker source restorer target
   for pair in 'old new' 'new old'; do
     read -r maker source <<<"$pair"
-    start_node "$source"
+    start_unraised_node "$source"
     in_version "$source" import "$fixtures/imports" "$work/imported"
     in_version "$source" export "$fixtures/imports" "$out/$part/$source"
     "$out/$maker/gramme" backup --to "$work/by-$maker"
