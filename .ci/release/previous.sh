@@ -169,7 +169,7 @@ backups() {
     stop_nodes
     for restorer in old new; do
       for target in old new; do
-        start_node "$target"
+        start_unraised_node "$target"
         "$out/$restorer/gramme" restore --from "$work/by-$maker"
         in_version "$source" export "$fixtures/imports" "$out/$part/$source-$restorer-$target"
         stop_nodes

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced values.
  *
  * <p>All formats have this layout, so old pages need no conversion. A higher number only keeps older versions from
- * states with newer features, so a page that 0.9 can read has its number.
+ * states with newer features, so a page that 0.9 can read keeps format 6.
  *
  * @param states whether the keys have states; otherwise they have only digests
  * @param keyStates in the order of keys, without duplicates
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record BackupPage(boolean states, List<Message.KeyState> keyStates, boolean complete) {
     public static final int FORMAT = 7;
 
-    private static final int PREVIOUS_FORMAT = 6;
+    public static final int PREVIOUS_FORMAT = 6;
 
     private static final int CHECKSUM_BYTES = 4;
 

@@ -9,6 +9,7 @@ import dev.gramme.model.text.Rejection;
 import dev.gramme.model.text.Units;
 import dev.gramme.protocol.backup.ReplicaCondition;
 import dev.gramme.protocol.backup.sources.PartitionRead;
+import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.tools.ErrorText;
 import dev.gramme.tools.ProgressLine;
@@ -357,7 +358,7 @@ public final class BackupJob {
         SortedSet<String> unanswered = new TreeSet<>(backup.members(PartitionRead::incomplete));
         unanswered.addAll(unreadOutsiders);
         return new BackupManifest(
-                Manifest.FORMAT,
+                overview.format() > BackupPage.PREVIOUS_FORMAT ? Manifest.FORMAT : Manifest.PREVIOUS_FORMAT,
                 overview.cluster(),
                 overview.clusterId(),
                 nodeAlone ? "node " + overview.node() : Manifest.CLUSTER_SCOPE,

@@ -36,7 +36,10 @@ import java.util.stream.Stream;
  */
 public record Manifest(String name, BackupManifest content) {
     /** {@link OldBackups} reads the earlier ones. */
-    static final int FORMAT = 4;
+    static final int FORMAT = 5;
+
+    /** The same layout, for a cluster whose version has not risen. Version 0.9 restores only such backups. */
+    static final int PREVIOUS_FORMAT = 4;
 
     static final String CLUSTER_SCOPE = "cluster";
 

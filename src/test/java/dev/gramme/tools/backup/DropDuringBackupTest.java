@@ -27,6 +27,23 @@ class DropDuringBackupTest {
                 + (state.equals("never") ? "" : dropped) + (state.equals("dropping") ? ",\"dropping\":true}" : "}");
     }
 
+    /** Version 0.9 knows no drops, so it must refuse the backups of a cluster that allows them. */
+    @ParameterizedTest
+    @CsvSource({"6, 4", "7, 5"})
+    void the_format_of_a_backup_rises_with_that_of_the_nodes(int ofPages, int ofManifest) throws Exception {
+        try (FakeBackupNode node = new FakeBackupNode(1, 10)) {
+            node.put("a");
+            node.more = ",\"format\":" + ofPages;
+            Archives.backUp(node, Archives.in(directory));
+
+            assertThat(Archives.last(Archives.in(directory))
+                            .manifest()
+                            .content()
+                            .format())
+                    .isEqualTo(ofManifest);
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"never, true", "dropping, true", "done, false"})
     void a_bucket_whose_drop_has_ended_during_the_backup_is_not_restored(String atFirst, boolean isLeftOut)

@@ -171,7 +171,7 @@ public class BackupResource {
                 settled.partitions(),
                 buckets.replicas(),
                 settled.version(),
-                BackupPage.FORMAT,
+                view.version().allowsPreviousRelease() ? BackupPage.PREVIOUS_FORMAT : BackupPage.FORMAT,
                 /* roots= */ true,
                 /* leaves= */ true,
                 /* pages= */ true,

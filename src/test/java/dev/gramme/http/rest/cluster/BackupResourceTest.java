@@ -58,6 +58,7 @@ class BackupResourceTest {
                 .body(field("node", equalTo("n1")))
                 .body(field("partitions", equalTo(16)))
                 .body(field("replicas", equalTo(1)))
+                .body(field("format", equalTo(BackupPage.FORMAT)))
                 .body(field("hints", equalTo(0)))
                 .body("stamps.'" + owned() + "'", equalTo((int) FENCE.value()))
                 .body(field("owns", hasItem(owned())))
