@@ -90,6 +90,8 @@ new-clients() {
   done
   # The package has swapped the names under which it installs Keyv 5 and 6 for its tests.
   sed -i 's/from "keyv"/from "keyv5"/; s/from "keyv6"/from "keyv"/' clients/typescript/test/*.ts
+  # Their style is not under test.
+  (cd clients/typescript && npm pkg set scripts.lint=true)
   # The changelog says that the Express store's `all` gives only an array, so this program no longer compiles.
   rm src/test/resources/released/typescript/0.6.0.ts
   # Each of these two suites has one result, so their explained tests must not run.
