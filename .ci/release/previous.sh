@@ -161,23 +161,23 @@ in_version() {
     "$fixtures/Samples.java" "${@:2}"
 }
 
-# Each version backs up a node of the other. Both versions restore that backup, into nodes of both.
+# Each version backs up a node of the other, and the new one also its own. Both restore that, into nodes of both.
 backups() {
   local pair maker source restorer target
-  for pair in 'old new' 'new old'; do
+  for pair in 'old new' 'new old' 'new new'; do
     read -r maker source <<<"$pair"
     start_unraised_node "$source"
     in_version "$source" import "$fixtures/imports" "$work/imported"
-    in_version "$source" export "$fixtures/imports" "$out/$part/$source"
-    "$out/$maker/gramme" backup --to "$work/by-$maker"
+    in_version "$source" export "$fixtures/imports" "$out/$part/$maker-$source"
+    "$out/$maker/gramme" backup --to "$work/$maker-$source"
     stop_nodes
     for restorer in old new; do
       for target in old new; do
         start_unraised_node "$target"
-        "$out/$restorer/gramme" restore --from "$work/by-$maker"
-        in_version "$source" export "$fixtures/imports" "$out/$part/$source-$restorer-$target"
+        "$out/$restorer/gramme" restore --from "$work/$maker-$source"
+        in_version "$source" export "$fixtures/imports" "$out/$part/$maker-$source-$restorer-$target"
         stop_nodes
-        compare "$source" "$source-$restorer-$target"
+        compare "$maker-$source" "$maker-$source-$restorer-$target"
       done
     done
   done
