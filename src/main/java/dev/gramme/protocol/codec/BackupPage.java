@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record BackupPage(boolean states, List<Message.KeyState> keyStates, boolean complete) {
     public static final int FORMAT = 7;
 
+    /** Keeps backups usable for a rollback to 0.9. The next release deletes it, with {@code protocol.compat}. */
     public static final int PREVIOUS_FORMAT = 6;
 
     private static final int CHECKSUM_BYTES = 4;

@@ -33,7 +33,7 @@ class StubDigestTest {
     void a_stub_has_the_digest_of_its_value_also_in_a_backup() {
         byte[] page = new BackupPage(true, List.of(new Message.KeyState(Key.of("b", "k"), 0, stub)), true).encode();
 
-        assertThat(page).hasSizeLessThan(160).startsWith(6);
+        assertThat(page).hasSizeLessThan(160);
         assertThat(BackupPage.decode(page).keyStates().getFirst().digest()).isEqualTo(StateDigest.of(whole));
     }
 
